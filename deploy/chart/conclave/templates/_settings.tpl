@@ -7,6 +7,9 @@ metricsProvider.className: org.apache.zookeeper.metrics.prometheus.PrometheusMet
 {{- if or (not (include "conclave.usesTls" .)) .Values.tls.allowPlaintext }}
 clientPort: 2181
 {{- end }}
+{{- if .Values.networkPolicy.enabled }}
+quorum.allowedHosts: "*"
+{{- end }}
 {{- if .Values.etcd.enabled }}
 etcdClientPort: 2379
 etcdClientPortAddress: 0.0.0.0

@@ -1,4 +1,7 @@
 {{- if .Values.backup.enabled }}
+{{- if not (or .Values.networkPolicy.enabled (include "conclave.usesTls" .) (hasKey (.Values.config | default dict) "quorum.allowedHosts")) }}
+{{- fail "without TLS and the network policy, the members refuse the backup: list the pods' address range in config.quorum.allowedHosts" }}
+{{- end }}
 {{- $backup := .Values.backup }}
 {{- if and (hasPrefix "/" $backup.repository) (not $backup.existingClaim) }}
 {{- fail "a folder as backup.repository needs backup.existingClaim" }}

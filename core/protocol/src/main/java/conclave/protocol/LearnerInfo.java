@@ -17,6 +17,14 @@ public record LearnerInfo(long serverId, int protocolVersion, long configVersion
 
   private static final int LENGTH = 28;
 
+  /**
+   * Returns the id of a member that must not count, or the reverse. Negative ids count in no
+   * quorum, in ZooKeeper either.
+   */
+  public static long withoutVote(long serverId) {
+    return HIGHEST_BACKUP_ID - serverId;
+  }
+
   public byte[] toBytes() {
     JuteWriter out = new JuteWriter(LENGTH);
     out.writeLong(serverId);

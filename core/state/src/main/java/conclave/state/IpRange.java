@@ -6,18 +6,18 @@ import org.jspecify.annotations.Nullable;
  * Ids of scheme {@code ip}: an IPv4 or IPv6 address, or a range {@code address/bits}. An IPv4
  * address and its IPv4-mapped form are different addresses, as in ZooKeeper.
  */
-final class IpRange {
+public final class IpRange {
 
   private static final int V6_GROUPS = 8;
   private static final int MAX_HEX_DIGITS = 4;
 
   private IpRange() {}
 
-  static boolean isValid(String range) {
+  public static boolean isValid(String range) {
     return prefixBits(range) >= 0;
   }
 
-  static boolean matches(String range, String address) {
+  public static boolean matches(String range, String address) {
     int bits = prefixBits(range);
     byte[] wanted = bits < 0 ? null : parse(addressOf(range));
     byte[] found = parse(address);

@@ -1,5 +1,6 @@
 package conclave.failover;
 
+import conclave.http.HostNames;
 import conclave.http.HttpLimits;
 import conclave.http.HttpPort;
 import conclave.http.Page;
@@ -106,6 +107,10 @@ final class ControlServer implements AutoCloseable {
             .add(Routes.POST, prefix("/take"), command(this::take))
             .add(Routes.POST, prefix("/standdown"), command(this::standDown));
     int colon = listen.lastIndexOf(':');
+    routes.checkHosts(
+        new HostNames(List.of(listen.substring(0, colon))),
+        prefix("/metrics"),
+        "Use this controller's address " + listen + ".");
     InetSocketAddress address =
         new InetSocketAddress(
             listen.substring(0, colon), Integer.parseInt(listen.substring(colon + 1)));

@@ -116,7 +116,7 @@ class BackupWithKeysTest {
       enableUsers(from.server());
       byte[] backup = download(from.server(), "snapshot", ROOT);
       assertThat(files(from.dataDir())).noneMatch(name -> name.endsWith("-tmp"));
-      restore(to.server(), "restore", ANYONE, backup);
+      restore(to.server(), "restore", SUPER, backup);
       for (int life = 0; life < 2; life++) {
         ConclaveServer server = to.server();
         assertThat(exists(server, "/app")).isTrue();
@@ -136,12 +136,12 @@ class BackupWithKeysTest {
   @Test
   void revisionNeverGoesBack() throws Exception {
     try (TestServer test = TestServer.start(SETTINGS)) {
-      byte[] beforeFirstKey = download(test.server(), "snapshot", ANYONE);
+      byte[] beforeFirstKey = download(test.server(), "snapshot", SUPER);
       put(test.server());
-      byte[] backup = download(test.server(), "snapshot", ANYONE);
+      byte[] backup = download(test.server(), "snapshot", SUPER);
       for (byte[] snapshot : List.of(backup, backup, beforeFirstKey)) {
         long seen = put(test.server());
-        restore(test.server(), "restore", ANYONE, snapshot);
+        restore(test.server(), "restore", SUPER, snapshot);
         assertThat(put(test.server())).isGreaterThan(seen);
         assertThat(etcd(test.server(), "kv/range", "{" + KEY + ",'revision':" + seen + "}"))
             .contains("compacted");
@@ -164,9 +164,9 @@ class BackupWithKeysTest {
     try (TestServer server = TestServer.start(SETTINGS)) {
       change(server.server(), "lease/grant", "{'ID':7,'TTL':2}");
       etcd(server.server(), "kv/put", "{" + KEY + "," + VALUE + ",'lease':7}");
-      byte[] backup = download(server.server(), "snapshot", ANYONE);
+      byte[] backup = download(server.server(), "snapshot", SUPER);
       etcd(server.server(), "lease/revoke", "{'ID':7}");
-      restore(server.server(), "restore", ANYONE, backup);
+      restore(server.server(), "restore", SUPER, backup);
       Await.until(
           "the lease expires",
           () -> {
@@ -177,21 +177,21 @@ class BackupWithKeysTest {
   }
 
   @Test
-  void withUsersOnlyTheSuperUserAndRootMayDownloadAndRestore() throws Exception {
+  void onlyTheSuperUserMayDownloadAndRestore() throws Exception {
     try (TestServer test = TestServer.start(SETTINGS)) {
       ConclaveServer server = test.server();
       fill(server);
-      byte[] withoutUsers = download(server, "snapshot", ANYONE);
+      byte[] withoutUsers = download(server, "snapshot", SUPER);
       enableUsers(server);
-      for (String user : List.of(ANYONE, "digest root:wrong", "digest root:", "ip")) {
+      for (String user : List.of(ANYONE, ROOT, "digest root:wrong", "digest root:", "ip")) {
         assertThat(get(server, "snapshot", user).statusCode()).as(user).isEqualTo(403);
         assertThat(get(server, "snapshot?keys=false", user).statusCode()).as(user).isEqualTo(403);
         assertThat(post(server, "restore", user, withoutUsers).statusCode())
             .as(user)
             .isEqualTo(403);
       }
-      assertThat(get(server, "snapshot?streaming=false", ANYONE).statusCode()).isEqualTo(200);
-      restore(server, "restore", ROOT, download(server, "snapshot", SUPER));
+      assertThat(get(server, "snapshot?streaming=false", SUPER).statusCode()).isEqualTo(200);
+      restore(server, "restore", SUPER, download(server, "snapshot", SUPER));
       restore(server, "restore", SUPER, withoutUsers);
       assertThat(etcd(server, "kv/range", "{" + KEY + "}")).contains(VALUE);
     }
@@ -202,15 +202,15 @@ class BackupWithKeysTest {
     try (TestServer test = TestServer.start(SETTINGS)) {
       ConclaveServer server = test.server();
       fill(server);
-      byte[] znodes = download(server, "snapshot?keys=false", ANYONE);
+      byte[] znodes = download(server, "snapshot?keys=false", SUPER);
       assertThat(new String(znodes, ISO_8859_1)).doesNotContain("CKEY");
-      HttpResponse<String> refusal = post(server, "restore", ANYONE, znodes);
+      HttpResponse<String> refusal = post(server, "restore", SUPER, znodes);
       assertThat(refusal.statusCode()).isEqualTo(500);
       assertThat(refusal.body()).contains("keys=false", "Nothing was changed");
-      assertThat(post(server, "restore?keys=no", ANYONE, znodes).statusCode()).isEqualTo(400);
+      assertThat(post(server, "restore?keys=no", SUPER, znodes).statusCode()).isEqualTo(400);
       assertThat(etcd(server, "kv/range", "{" + KEY + "}")).contains(VALUE);
 
-      restore(server, "restore?keys=false", ANYONE, znodes);
+      restore(server, "restore?keys=false", SUPER, znodes);
 
       assertThat(exists(server, "/app")).isTrue();
       assertThat(exists(server, Paths.KEYS)).isFalse();
@@ -240,11 +240,11 @@ class BackupWithKeysTest {
       // The member may still be writing the snapshot of its resynchronisation.
       Await.until(
           "no snapshot is being written",
-          () -> get(ensemble.server(follower), "snapshot", ANYONE).statusCode() == 200);
-      backup = download(ensemble.server(follower), "snapshot", ANYONE);
+          () -> get(ensemble.server(follower), "snapshot", SUPER).statusCode() == 200);
+      backup = download(ensemble.server(follower), "snapshot", SUPER);
     }
     try (TestServer server = TestServer.start(SETTINGS)) {
-      restore(server.server(), "restore", ANYONE, backup);
+      restore(server.server(), "restore", SUPER, backup);
       assertThat(exists(server.server(), "/app")).isTrue();
       assertThat(etcd(server.server(), "kv/range", "{" + KEY + "}")).contains(VALUE);
     }

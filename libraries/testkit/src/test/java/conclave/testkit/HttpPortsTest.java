@@ -33,7 +33,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 @Tag("full")
 class HttpPortsTest {
-  private static final String[] ADMIN = {"admin.serverPort=0", "admin.serverAddress=127.0.0.1"};
+  private static final String[] ADMIN = {
+    "admin.serverPort=0",
+    "admin.serverAddress=127.0.0.1",
+    "DigestAuthenticationProvider.superDigest=ann:7RJfAeIvrl4zdj6sS2fXrQHDvHM="
+  };
 
   @Test
   void commandsAreListedAndRun() throws Exception {
@@ -222,8 +226,14 @@ class HttpPortsTest {
   @Test
   void severalAuthorizationHeadersAreCombined() throws Exception {
     try (TestServer server =
-        TestServer.start(ADMIN[0], ADMIN[1], "admin.rateLimiterIntervalInMS=0")) {
+        TestServer.start(
+            ADMIN[0],
+            ADMIN[1],
+            "admin.rateLimiterIntervalInMS=0",
+            "protect.snapshots=true",
+            "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=")) {
       try (RawClient client = RawClient.connect(server.port())) {
+        client.auth("digest", "super:secret");
         client.ok(
             new Request.SetAcl(
                 "/",

@@ -50,8 +50,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 class RestoreTest {
   private static final String ANN = "digest ann:secret";
+  private static final String ANN_IS_SUPER =
+      "DigestAuthenticationProvider.superDigest=ann:7RJfAeIvrl4zdj6sS2fXrQHDvHM=";
   private static final String[] OFTEN = {
-    "admin.serverPort=0", "admin.serverAddress=127.0.0.1", "admin.rateLimiterIntervalInMS=0"
+    ANN_IS_SUPER,
+    "admin.serverPort=0",
+    "admin.serverAddress=127.0.0.1",
+    "admin.rateLimiterIntervalInMS=0"
   };
   private static final int NO_NODE = -101;
   private static final int NODE_EXISTS = -110;
@@ -406,7 +411,7 @@ class RestoreTest {
   @Test
   void unauthorisedAndTooFrequentRestoresAreRefused() throws Exception {
     try (TestServer server =
-        TestServer.start("admin.serverPort=0", "admin.serverAddress=127.0.0.1")) {
+        TestServer.start(ANN_IS_SUPER, "admin.serverPort=0", "admin.serverAddress=127.0.0.1")) {
       int port = server.server().adminPort();
       byte[] snapshot = snapshot(server);
       assertThat(restore(server, new byte[0]).statusCode()).isEqualTo(400);
@@ -419,12 +424,8 @@ class RestoreTest {
       assertThat(soon.body()).contains("less than admin.rateLimiterIntervalInMS=300000 ago");
       assertThat(Http.at(port).get("/commands/monitor").body())
           .contains("\"restore_rate_limited_count\" : 1", "\"restore_error_count\" : 0");
-      try (RawClient client = RawClient.connect(server.port())) {
-        client.ok(
-            new Request.SetAcl(
-                "/", List.of(new Acl(Acl.ALL, new conclave.protocol.Id("ip", "10.1.1.1"))), -1));
-      }
-      assertThat(restore(server, snapshot).statusCode()).isEqualTo(403);
+      assertThat(admin(port, "digest bob:secret").post("restore", snapshot).statusCode())
+          .isEqualTo(403);
     }
   }
 

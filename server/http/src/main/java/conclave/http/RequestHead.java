@@ -7,6 +7,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
@@ -23,14 +24,19 @@ public final class RequestHead {
   private final InetAddress client;
   private final @Nullable SslHandler tls;
   private final @Nullable X509Certificate certificate;
+  private final boolean isAtLoopbackPort;
 
-  private RequestHead(HttpRequest request, InetAddress client, @Nullable SslHandler tls) {
+  private RequestHead(HttpRequest request, Channel channel, InetAddress client) {
     QueryStringDecoder uri = new QueryStringDecoder(request.uri());
     this.request = request;
     this.path = uri.path();
     this.query = uri.parameters();
     this.client = client;
-    this.tls = tls;
+    this.tls = channel.pipeline().get(SslHandler.class);
+    this.isAtLoopbackPort =
+        channel.parent() != null
+            && channel.parent().localAddress() instanceof InetSocketAddress port
+            && port.getAddress().isLoopbackAddress();
     this.certificate = tls == null ? null : certificateOf(tls);
   }
 
@@ -40,7 +46,7 @@ public final class RequestHead {
    * @throws IllegalArgumentException for malformed percent-encoding
    */
   public static RequestHead of(HttpRequest request, Channel channel, InetAddress client) {
-    return new RequestHead(request, client, channel.pipeline().get(SslHandler.class));
+    return new RequestHead(request, channel, client);
   }
 
   private static @Nullable X509Certificate certificateOf(SslHandler tls) {
@@ -101,6 +107,11 @@ public final class RequestHead {
    */
   public InetAddress client() {
     return client;
+  }
+
+  /** Whether the port listens only on a loopback address, and the connection has no TLS. */
+  boolean isPlainAndLocal() {
+    return isAtLoopbackPort && tls == null;
   }
 
   /** The handler that has checked the client's certificate; null without TLS. */

@@ -34,6 +34,8 @@ public final class Routes {
   private final Page wrongMethod;
   private Predicate<RequestHead> isForbidden = request -> false;
   private Page forbidden = Page.FORBIDDEN;
+  private Predicate<RequestHead> hasForeignHost = request -> false;
+  private Page foreignHost = Page.FORBIDDEN;
   private @Nullable UploadRoute uploads;
   private Predicate<String> isDuplex = path -> false;
   private @Nullable Page options;
@@ -64,7 +66,7 @@ public final class Routes {
   }
 
   public boolean isDuplex(RequestHead request) {
-    return isDuplex.test(request.path()) && !isForbidden.test(request);
+    return isDuplex.test(request.path()) && refusalOf(request) == null;
   }
 
   /** Sets the answer to the method OPTIONS, for all paths. */
@@ -78,6 +80,27 @@ public final class Routes {
     isForbidden = requests;
     forbidden = answer;
     return this;
+  }
+
+  /**
+   * Refuses requests for unknown hosts at a plain port on loopback, whose only protection is that
+   * other machines can't reach it.
+   *
+   * @param exemptPaths are served for any host
+   * @param advice ends the refusal
+   */
+  public Routes checkHosts(HostNames known, Predicate<String> exemptPaths, String advice) {
+    hasForeignHost =
+        request ->
+            request.isPlainAndLocal() && !known.admit(request) && !exemptPaths.test(request.path());
+    foreignHost = Page.plain(403, "The header Host has an unknown name. " + advice + "\n");
+    return this;
+  }
+
+  private @Nullable Page refusalOf(RequestHead request) {
+    return isForbidden.test(request)
+        ? forbidden
+        : hasForeignHost.test(request) ? foreignHost : null;
   }
 
   /**
@@ -112,13 +135,14 @@ public final class Routes {
     return uploads != null
         && POST.test(request.method())
         && uploads.path().test(request.path())
-        && !isForbidden.test(request);
+        && refusalOf(request) == null;
   }
 
   void serve(Exchange exchange) {
     RequestHead request = exchange.request();
-    if (isForbidden.test(request)) {
-      exchange.respond(forbidden);
+    Page refusal = refusalOf(request);
+    if (refusal != null) {
+      exchange.respond(refusal);
       return;
     }
     if (options != null && request.method().equals("OPTIONS")) {

@@ -18,6 +18,7 @@ import conclave.server.http.AdminProbes;
 import conclave.server.http.AdminRestore;
 import conclave.server.http.AdminSite;
 import conclave.server.http.AdminSnapshot;
+import conclave.server.http.LocalHosts;
 import conclave.server.http.PrometheusSite;
 import conclave.server.http.ReleasePages;
 import conclave.server.transport.DescriptorBudget;
@@ -148,15 +149,9 @@ final class HttpPorts implements AutoCloseable {
           open(
               loops,
               OwnAddresses.await(new ServerConfig.Listener(settings.address(), settings.port())),
-              site.routes(),
+              LocalHosts.check(site.routes(), view),
               options);
       LOG.info("AdminServer: port {}, {}", adminPort, settings.commandUrl());
-      if (!config.security().protection().coversSnapshots()
-          && (settings.snapshotEnabled() || settings.restoreEnabled())) {
-        LOG.warn(
-            "While / is open to all, any client of port {} can download or replace all data with a made-up password. Set protect.snapshots=true.",
-            adminPort);
-      }
     } catch (BindException e) {
       // As in ZooKeeper, a member of an ensemble starts without it, because the others need its
       // vote.

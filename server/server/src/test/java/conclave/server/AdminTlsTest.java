@@ -191,14 +191,6 @@ class AdminTlsTest {
   }
 
   @Test
-  void unprotectedSnapshotsAreReportedAtTheStart() throws Exception {
-    try (LogLines log = new LogLines()) {
-      start();
-      assertThat(log.messages()).anyMatch(line -> line.contains("protect.snapshots=true"));
-    }
-  }
-
-  @Test
   @Tag("full")
   void protectedCommandsTakeTheClientsAuthorityAndLeaveProbesOpen() throws Exception {
     Path trust =
@@ -265,6 +257,7 @@ class AdminTlsTest {
             "admin.forceHttps=true",
             "admin.needClientAuth=true",
             "admin.rateLimiterIntervalInMS=0",
+            "protect.snapshots=true",
             "authProvider.x509=org.apache.zookeeper.server.auth.X509AuthenticationProvider",
             "DigestAuthenticationProvider.superDigest=super:lK75jTNcA+U9vtVEw5vB51mj/w4=");
     setRootAcl(new Acl(Acl.ALL, new Id("x509", "CN=operator")));

@@ -279,7 +279,7 @@ class AuthenticationTest {
 
   @Test
   void missingKeyStoreStopsTheStart() {
-    assertThatThrownBy(() -> start("secureClientPort=0"))
+    assertThatThrownBy(() -> start("secureClientPort=0", "ssl.clientAuth=none"))
         .hasMessageContaining("ssl.keyStore.location");
   }
 }

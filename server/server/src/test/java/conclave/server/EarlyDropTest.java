@@ -26,6 +26,7 @@ class EarlyDropTest {
                 dir,
                 "secureClientPort=0",
                 "secureClientPortAddress=127.0.0.1",
+                "ssl.clientAuth=none",
                 "ssl.keyStore.location=" + keys,
                 "ssl.keyStore.password=" + Certificates.PASSWORD,
                 "netty.server.earlyDropSecureConnectionHandshakes=true",

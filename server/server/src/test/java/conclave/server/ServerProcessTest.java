@@ -37,7 +37,8 @@ final class ServerProcessTest {
     Files.writeString(dir.resolve("myid"), "2");
     String alone = "dataDir=" + dir + "\nclientPort=2181\n";
     String ensemble =
-        alone + "initLimit=10\nsyncLimit=5\nserver.1=a:2888:3888\nserver.2=b:2889:3889\n";
+        alone
+            + "ssl.quorum.trustStore.location=/ca.pem\ninitLimit=10\nsyncLimit=5\nserver.1=a:2888:3888\nserver.2=b:2889:3889\n";
     String sasl = "quorum.auth.enableSasl=true\nquorum.auth.learnerRequireSasl=true\n";
 
     assertThat(openPorts(ensemble)).get().asString().contains("[2889, 3889]", "sslQuorum");

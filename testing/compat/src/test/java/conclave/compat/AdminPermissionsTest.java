@@ -23,6 +23,7 @@ final class AdminPermissionsTest extends OneServer {
             .with("admin.enableServer", "true")
             .with("admin.serverAddress", "127.0.0.1")
             .with("admin.serverPort", Integer.toString(PORT))
+            .with("protect.snapshots", "true")
             .with("admin.rateLimiterIntervalInMS", "1"));
   }
 

@@ -1,6 +1,5 @@
 package conclave.cli;
 
-import conclave.admin.connection.Hosts;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.VisibleText;
 import conclave.cli.log.BackgroundLog;
@@ -38,6 +37,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -51,12 +51,12 @@ import picocli.CommandLine.Parameters;
     name = "server",
     header = "Run a server",
     description =
-        "Without a file, the server listens on port 2181 on all addresses and stores its data "
-            + "in ./data. Clients of etcd on this machine can connect to port 2379, unless it is in "
+        "Without a file, the server stores its data in ./data, and only clients on this machine "
+            + "can connect: to port 2181, and with etcd's API to port 2379, unless it is in "
             + "use. Ctrl-C or SIGTERM stops it; a second signal kills it.",
     footer = {
       "  conclave server",
-      "  conclave server --port 2182 --data /srv/conclave --listen 127.0.0.1",
+      "  conclave server --port 2182 --data /srv/conclave --listen 0.0.0.0",
       "  conclave server /etc/zookeeper/conf/zoo.cfg",
       "  SERVER_JVMFLAGS=\"-Xmx4g -Dzookeeper.snapCount=1000000\" conclave server zoo.cfg"
     })
@@ -88,8 +88,8 @@ final class ServerCommand implements Callable<Integer> {
       names = "--listen",
       paramLabel = "ADDRESS",
       description =
-          "Accept clients only on this address, such as 127.0.0.1. Default: all. Can't be "
-              + "combined with ZOO.CFG.")
+          "Address of the client port; 0.0.0.0 lets other hosts connect, without authentication. "
+              + "Default: 127.0.0.1. Can't be combined with ZOO.CFG.")
   @Nullable String listen;
 
   @Option(
@@ -186,11 +186,9 @@ final class ServerCommand implements Callable<Integer> {
   /** Opens the default ports before the banner, which replaces the log of the start. */
   private int runWithoutFile(ServerConfig config) throws CommandFailure {
     ServerConfig.Listener plain = config.ports().client();
-    boolean warns = plain != null && !isLoopback(plain.host());
+    boolean warns = plain != null && !plain.isLoopback();
     boolean isTrial = suitsDefaultConsole(config);
-    // If only the AdminServer is on the network, its warning in the log is the only one.
-    boolean isQuiet = isTrial && (warns || isLoopback(config.adminServer().address()));
-    try (QuietStart quiet = new QuietStart(isQuiet)) {
+    try (QuietStart quiet = new QuietStart(isTrial)) {
       logVersion();
       return run(
           config,
@@ -226,10 +224,6 @@ final class ServerCommand implements Callable<Integer> {
 
   private static String inUse(int port, String option) {
     return "off, because port " + port + " is in use; choose another with " + option;
-  }
-
-  private static boolean isLoopback(@Nullable String host) {
-    return host != null && Hosts.isLoopback(host);
   }
 
   private static int run(
@@ -317,7 +311,7 @@ final class ServerCommand implements Callable<Integer> {
   }
 
   /**
-   * Returns the configuration of a server without a file. It enables the read-only four-letter
+   * Returns the configuration of a server without a file. It enables the harmless four-letter
    * words, because new users try {@code echo ruok | nc localhost 2181} first.
    */
   ServerConfig withoutFile() throws CommandFailure {
@@ -338,12 +332,11 @@ final class ServerCommand implements Callable<Integer> {
             "--listen takes no port. Use --listen %s --port %s."
                 .formatted(withPort.host(), withPort.port()));
       }
-      settings.put(Settings.CLIENT_PORT_ADDRESS.name(), listen);
-      // The AdminServer can replace all data, so it must not be more accessible than the client
-      // port.
-      if (!properties.containsKey(Settings.ADMIN_SERVER_ADDRESS.property())) {
-        settings.put(Settings.ADMIN_SERVER_ADDRESS.name(), listen);
-      }
+    }
+    Environment environment = Environment.ofThisProcess().without(keysOfFlags());
+    // The members of an ensemble serve other hosts, as with a file.
+    if (listen != null || !environment.hasMembers()) {
+      addAddresses(settings, environment);
     }
     if (consolePort != null && !consolePort.equals(OFF)) {
       settings.put(Settings.CONSOLE_PORT.name(), consolePort);
@@ -352,14 +345,29 @@ final class ServerCommand implements Callable<Integer> {
       settings.put(Settings.ETCD_CLIENT_PORT.name(), etcdPort);
     }
     if (!properties.containsKey(Settings.FOUR_LETTER_WORDS.property())) {
-      settings.put(
-          Settings.FOUR_LETTER_WORDS.name(), String.join(",", FourLetterWordNames.READ_ONLY));
+      Set<String> words = new TreeSet<>(FourLetterWordNames.READ_ONLY);
+      FourLetterWordNames.WITH_PATHS.forEach(words::remove);
+      settings.put(Settings.FOUR_LETTER_WORDS.name(), String.join(",", words));
     }
     try {
-      return ZooCfg.withoutFile(
-          settings, properties, Environment.ofThisProcess().without(keysOfFlags()));
+      return ZooCfg.withoutFile(settings, properties, environment);
     } catch (ConfigException e) {
       throw new CommandFailure(ExitCode.BAD_INVOCATION, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Sets the address of each port that would listen on all. Variables may replace them. */
+  private void addAddresses(Map<String, String> settings, Environment environment) {
+    String given =
+        listen != null ? listen : environment.setting(Settings.CLIENT_PORT_ADDRESS.name());
+    String host = Objects.requireNonNullElse(given, Consoles.LOOPBACK);
+    settings.put(Settings.CLIENT_PORT_ADDRESS.name(), host);
+    if (environment.setting(Settings.SECURE_CLIENT_PORT.name()) != null) {
+      settings.put(Settings.SECURE_CLIENT_PORT_ADDRESS.name(), host);
+    }
+    settings.put(Settings.METRICS_PROVIDER_HTTP_HOST.name(), host);
+    if (listen != null && System.getProperty(Settings.ADMIN_SERVER_ADDRESS.property()) == null) {
+      settings.put(Settings.ADMIN_SERVER_ADDRESS.name(), host);
     }
   }
 
@@ -423,10 +431,12 @@ final class ServerCommand implements Callable<Integer> {
       line(banner, "connect", "any ZooKeeper client to " + address);
       line(banner, "", "or: " + commandName() + " ls --server " + address + " /");
     }
+    if (file == null && plain != null && plain.isLoopback() && !morePorts.isEmpty()) {
+      line(banner, "", "from other hosts: start with --listen 0.0.0.0");
+    }
     line(banner, "stop", "Ctrl-C, or kill " + ProcessHandle.current().pid());
     if (warns) {
       line(banner.append('\n'), "warning", "open to the network, without authentication");
-      line(banner, "", "for this machine only: --listen 127.0.0.1");
       line(banner, "", "what is open: " + commandName() + " status --security " + address);
     }
     if (LogSetup.isJson()) {
@@ -456,7 +466,8 @@ final class ServerCommand implements Callable<Integer> {
     for (EtcdListener metrics : config.ports().etcd().metricsListeners()) {
       line(banner, "metrics", place(metrics, server.etcdMetricsPort()));
     }
-    addPort(banner, "JMX", null, Integer.getInteger("com.sun.management.jmxremote.port", -1));
+    String jmx = "com.sun.management.jmxremote.";
+    addPort(banner, "JMX", System.getProperty(jmx + "host"), Integer.getInteger(jmx + "port", -1));
   }
 
   private static void addPort(StringBuilder banner, String name, @Nullable String host, int port) {

@@ -117,12 +117,12 @@ class SecurityStatusTest {
                 "sslQourum=true",
                 "tickTiem=1",
                 "ssl.keyStore.passwordS3cretWithoutSeparator"));
-    Environment variables = new Environment(Map.of("CONCLAVE_PROTECT_KEY", "true"));
+    Environment variables = new Environment(Map.of("CONCLAVE_AUDIT_ENABLED", "true"));
     try (ConclaveServer server =
         ConclaveServer.start(ZooCfg.load(file, Map.of(), variables), (code, what, cause) -> {})) {
       assertThat(security(1, "127.0.0.1:" + server.clientPort()))
           .contains("zoo.cfg:5: sslQourum is no setting", "cure: write sslQuorum")
-          .contains("CONCLAVE_PROTECT_KEY is no setting", "cure: write CONCLAVE_PROTECT_KEYS")
+          .contains("CONCLAVE_AUDIT_ENABLED is no setting", "cure: write CONCLAVE_AUDIT_ENABLE")
           .contains("zoo.cfg:7: a key is no setting")
           .doesNotContain("tickTiem", "S3cret");
     }

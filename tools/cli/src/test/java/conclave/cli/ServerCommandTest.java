@@ -143,7 +143,9 @@ class ServerCommandTest {
   void unusableSettingsAreReportedWithTheirLine(String port, String setting, String advice)
       throws IOException {
     Path file =
-        write("dataDir=%s%n%s%n%s%n".formatted(directory.resolve("untouched"), port, setting));
+        write(
+            "dataDir=%s%n%s%n%s%nssl.clientAuth=none%n"
+                .formatted(directory.resolve("untouched"), port, setting));
 
     assertThat(failure(file, ExitCode.BAD_INVOCATION))
         .contains("zoo.cfg:3: " + setting + " " + advice);

@@ -150,6 +150,12 @@ public final class ElectionPeers {
     return member != null && member.isLocated();
   }
 
+  /** Whether a server with an id is a member, or is connected for elections. */
+  public boolean isMemberOrCaller(long sid) {
+    ElectionPeer caller = nonMembers.get(sid);
+    return members.containsKey(sid) || sid >= 0 && caller != null && caller.isConnected();
+  }
+
   /** Whether an address is the configured one of any member. */
   boolean isHostOfMember(String address) {
     return members.values().stream().anyMatch(member -> member.location().isConfiguredAt(address));

@@ -11,6 +11,7 @@ import conclave.keyspace.UnavailableException.Reason;
 import conclave.protocol.Activation;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.JuteReader;
+import conclave.protocol.LearnerInfo;
 import conclave.protocol.LoggedTxn;
 import conclave.protocol.MalformedRecordException;
 import conclave.protocol.MemberRecord;
@@ -48,12 +49,6 @@ import org.jspecify.annotations.Nullable;
  * clients. A reconfiguration may have removed it, and it learns that only from the leader.
  */
 final class LearnerRole extends ServingRole implements LearnerPort {
-  /**
-   * Added to the number of a member that must not count. Negative numbers count in no quorum, in
-   * ZooKeeper either.
-   */
-  private static final long WITHOUT_VOTE = -1_000;
-
   private static final String ROLE_CHANGED =
       "the new configuration changes this server's role; reconnecting to the leader";
 
@@ -118,7 +113,7 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     this.following =
         new Following(
             new LearnerSettings(
-                withoutVote ? WITHOUT_VOTE - ensemble.sid() : ensemble.sid(),
+                withoutVote ? LearnerInfo.withoutVote(ensemble.sid()) : ensemble.sid(),
                 joinsAsObserver || withoutVote,
                 context.config.tickTimeMs(),
                 ensemble.initLimitTicks(),

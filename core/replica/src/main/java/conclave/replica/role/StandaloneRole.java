@@ -151,6 +151,7 @@ final class StandaloneRole extends Role {
     inFlight.forEach(context.sessions.replies::lose);
 
     inFlight.clear();
+    context.host.keepFiles(0, "A snapshot is being restored.");
     context.install(replacement);
     return null;
   }

@@ -102,6 +102,11 @@ public final class Environment {
     return variable == null ? null : variable.value();
   }
 
+  /** Whether the variables list the members of an ensemble. */
+  public boolean hasMembers() {
+    return settings.keySet().stream().anyMatch(key -> key.startsWith("server."));
+  }
+
   /** Returns a copy that leaves these keys alone. */
   public Environment without(Set<String> keys) {
     Environment copy = withDefaultId(defaultId);

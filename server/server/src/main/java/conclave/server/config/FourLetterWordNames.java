@@ -20,6 +20,9 @@ public final class FourLetterWordNames {
   /** The words that ZooKeeper lacks. They are enabled with {@code srvr}. */
   public static final Set<String> ADDED = Set.of("ensm", "ftfl", "secu");
 
+  /** The words that show paths, whatever the ACLs are. */
+  public static final List<String> WITH_PATHS = List.of("dump", "wchc", "wchp");
+
   /** The words that change nothing on the server. */
   public static final SortedSet<String> READ_ONLY = readOnly();
 

@@ -314,6 +314,12 @@ public record ServerConfig(
     public InetSocketAddress toSocketAddress() {
       return host == null ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
     }
+
+    /** Whether only this machine can connect. Resolves the host name. */
+    public boolean isLoopback() {
+      InetSocketAddress address = new Listener(host, 0).toSocketAddress();
+      return !address.isUnresolved() && address.getAddress().isLoopbackAddress();
+    }
   }
 
   /**

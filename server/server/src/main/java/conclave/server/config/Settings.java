@@ -423,7 +423,8 @@ public final class Settings {
           .help("A znode is closed to clients that can't read an ancestor.");
   static final Setting<Boolean> PROTECT_SNAPSHOTS =
       ALL.ownInFile("protect.snapshots", flag(false))
-          .help("The AdminServer's `snapshot` and `restore` need an administrator.");
+          .help(
+              "Every administrator may use the AdminServer's `snapshot` and `restore`, and only administrators change the ACL of `/`.");
   static final Setting<Boolean> PROTECT_COMMANDS =
       ALL.ownInFile("protect.commands", flag(false))
           .help("All commands of the AdminServer need an administrator. Probes don't.");
@@ -630,6 +631,10 @@ public final class Settings {
   public static final Setting<Boolean> QUORUM_LISTEN_ON_ALL_IPS =
       ALL.inFile("quorumListenOnAllIPs", flag(false))
           .help("The ports between servers listen on all addresses.");
+  public static final Setting<List<String>> QUORUM_ALLOWED_HOSTS =
+      ALL.ownInFile("quorum.allowedHosts", list("host names, addresses or ranges"))
+          .help(
+              "Backups and unlisted observers without a certificate or SASL may come from these hosts, beside the members' hosts. `*` means all.");
   static final Setting<Boolean> TCP_KEEP_ALIVE =
       ALL.lenient("tcpKeepAlive", flag(false))
           .help("Quorum connections have TCP keep-alive. Election connections always have it.");
@@ -671,7 +676,12 @@ public final class Settings {
           .help("The server runs the [AdminServer](../operate/monitoring.md#adminserver).");
   public static final Setting<String> ADMIN_SERVER_ADDRESS =
       ALL.property("admin.serverAddress", text("0.0.0.0", "host"))
+          .note("If all client ports are on loopback, the default is their address.")
           .help("The AdminServer listens at this address.");
+  public static final Setting<List<String>> HTTP_ALLOWED_HOSTS =
+      ALL.ownInFile("http.allowedHosts", list("host names"))
+          .help(
+              "On loopback and without TLS, the AdminServer and etcd's JSON API answer only requests for these names, this machine's, and IP addresses.");
   public static final Setting<Integer> ADMIN_SERVER_PORT =
       ALL.property("admin.serverPort", integer(8080, 0, 65535, "port"))
           .note(
@@ -710,7 +720,7 @@ public final class Settings {
                   "metrics are available from the AdminServer and with mntr"))
           .note("Conclave loads no classes of your own.")
           .help("ZooKeeper's `PrometheusMetricsProvider` opens `metricsProvider.httpPort`.");
-  static final Setting<String> METRICS_PROVIDER_HTTP_HOST =
+  public static final Setting<String> METRICS_PROVIDER_HTTP_HOST =
       ALL.inFile("metricsProvider.httpHost", text("0.0.0.0", "host"))
           .help(
               "The port for [Prometheus](../operate/monitoring.md#prometheus) listens at this address.");
@@ -815,7 +825,7 @@ public final class Settings {
           "trustStore",
           "the JVM's",
           "",
-          "The certificates of peers must be signed by a CA of this store.");
+          "The certificates of peers must be signed by a CA of this store. A port that asks for certificates needs it, or `ssl.allowedNames`.");
   static final StoreSettings CLIENT_KEY_STORE =
       StoreSettings.declare(
           ALL,

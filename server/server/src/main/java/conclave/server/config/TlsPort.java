@@ -3,6 +3,7 @@ package conclave.server.config;
 import conclave.server.config.ServerConfig.ClientAuth;
 import conclave.server.config.ServerConfig.Tls;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,10 +48,10 @@ public enum TlsPort {
    */
   private static @Nullable Tls ofAdminServer(ServerConfig config) {
     ServerConfig.AdminServer admin = config.adminServer();
-    if (config.security().protection().sharesWithAdminServer(config.clientTls())) {
-      return config
-          .clientTls()
-          .forPeople(admin.needClientAuth() ? ClientAuth.NEED : ClientAuth.WANT);
+    Tls clients = config.clientTls();
+    if (config.security().protection().sharesWithAdminServer(clients)) {
+      ClientAuth optional = trustsOnlyOwn(clients) ? ClientAuth.WANT : ClientAuth.NONE;
+      return clients.forPeople(admin.needClientAuth() ? ClientAuth.NEED : optional);
     }
     return admin.portUnification() || admin.forceHttps()
         ? config
@@ -67,14 +68,45 @@ public enum TlsPort {
     return tls == null || tls.clientAuth() == ClientAuth.NONE ? List.of() : tls.allowedNames();
   }
 
-  /**
-   * Whether a handshake needs a certificate that the operator has provided for. Without a trust
-   * store or a list, any certificate of a public authority passes.
-   */
+  /** Whether a handshake needs a certificate. */
   public boolean refusesStrangers(ServerConfig config) {
     Tls tls = settings(config);
-    return tls != null
-        && tls.clientAuth() == ClientAuth.NEED
-        && (tls.trustStore().location() != null || !tls.allowedNames().isEmpty());
+    return tls != null && tls.clientAuth() == ClientAuth.NEED;
+  }
+
+  /** Without a trust store or a list, any certificate of the JVM's public CAs would pass. */
+  private static boolean trustsOnlyOwn(Tls tls) {
+    return tls.trustStore().location() != null || !tls.allowedNames().isEmpty();
+  }
+
+  /** Returns a problem for each store that ports need for the certificates that they ask for. */
+  static List<String> missingTrustStores(ServerConfig config) {
+    return Stream.of(values())
+        .filter(port -> port != ADMIN_SERVER || config.adminServer().enabled())
+        .filter(port -> port.asksStrangers(config))
+        .map(port -> port.missingTrustStore(config))
+        .distinct()
+        .toList();
+  }
+
+  private boolean asksStrangers(ServerConfig config) {
+    Tls tls = settings(config);
+    return tls != null && tls.clientAuth() != ClientAuth.NONE && !trustsOnlyOwn(tls);
+  }
+
+  private String missingTrustStore(ServerConfig config) {
+    boolean isOfMembers =
+        this == MEMBERS
+            || this == ADMIN_SERVER
+                && !config.security().protection().sharesWithAdminServer(config.clientTls());
+    String prefix = isOfMembers ? "ssl.quorum." : "ssl.";
+    String notAsking =
+        switch (this) {
+          case CLIENTS, MEMBERS -> prefix + "clientAuth=none";
+          case ADMIN_SERVER -> "admin.needClientAuth=false";
+          case CONSOLE -> "console.needClientAuth=false";
+        };
+    return "%strustStore.location is missing, so any certificate of a public CA would be admitted: set it to your own CA, or ask for no certificates by %s"
+        .formatted(prefix, notAsking);
   }
 }

@@ -23,6 +23,7 @@ import conclave.server.config.ServerConfig.Storage;
 import conclave.server.config.ServerConfig.Timing;
 import conclave.server.config.ServerConfig.Tls;
 import conclave.server.config.SettingNames.Hint;
+import conclave.state.IpRange;
 import conclave.state.StateLimits;
 import conclave.storage.directory.ServerPaths;
 import java.io.IOException;
@@ -38,10 +39,12 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Parses {@code zoo.cfg} into a {@link ServerConfig}, or reports all problems. */
@@ -206,6 +209,13 @@ public final class ZooCfg {
     SettingLookup options = new SettingLookup(text, systemProperties, environment);
     options.warnAboutComments(text.entries());
     ServerConfig config = new ZooCfg(file, mustResolve, options).read();
+    TlsPort.missingTrustStores(config).forEach(options::problem);
+    config.values().unknown().stream()
+        .filter(UnknownSetting::isProtection)
+        .forEach(unknown -> options.problems().add(unknown.refusal()));
+    systemProperties.keySet().stream()
+        .filter(name -> name.startsWith(SettingLookup.PREFIX + "protect."))
+        .forEach(name -> options.problem("-D" + name + " has no effect: set it in the file"));
     if (!options.problems().isEmpty()) {
       options.problems().addAll(options.inWrongCase());
       options.problems().addAll(options.invisibleCharacters());
@@ -221,12 +231,12 @@ public final class ZooCfg {
     Directories given = directories();
     Features features = features();
     Tls clientTls = TlsSettings.forClients(options);
-    AdminServer adminServer = adminServer();
     EnsembleSettings.Result members = new EnsembleSettings(file, options).read(given);
     Ensemble ensemble = members.ensemble();
     Directories directories = members.directories();
     Ports ports = ports(ensemble, directories.serverId());
-    warnings.addAll(PublicAuthorities.warnings(ports, clientTls, ensemble, adminServer));
+    AdminServer adminServer = adminServer(ports);
+    checkAllowedHosts();
     return new ServerConfig(
         file,
         ports,
@@ -568,12 +578,34 @@ public final class ZooCfg {
     return Collections.unmodifiableSortedSet(enabled);
   }
 
-  private AdminServer adminServer() {
+  private void checkAllowedHosts() {
+    for (String host : options.get(Settings.QUORUM_ALLOWED_HOSTS)) {
+      if (!IpRange.isValid(host) && !host.matches("\\*|[\\w.-]+")) {
+        options
+            .text(Settings.QUORUM_ALLOWED_HOSTS)
+            .refuse("use host names, addresses or ranges such as 10.0.0.0/24, separated by commas");
+        return;
+      }
+    }
+  }
 
+  /** Returns the address of the first client port if all are on loopback; otherwise null. */
+  private static @Nullable String loopbackOf(Ports ports) {
+    List<Listener> all =
+        Stream.concat(
+                Stream.of(ports.client(), ports.secureClient()).filter(Objects::nonNull),
+                ports.etcd().listeners().stream().map(EtcdListener::address))
+            .toList();
+    return !all.isEmpty() && all.stream().allMatch(Listener::isLoopback) ? all.get(0).host() : null;
+  }
+
+  private AdminServer adminServer(Ports ports) {
     boolean enabled = options.get(Settings.ADMIN_ENABLE_SERVER);
+    String address = address(Settings.ADMIN_SERVER_ADDRESS, enabled);
+    boolean followsClients = enabled && !options.text(Settings.ADMIN_SERVER_ADDRESS).isGiven();
     return new AdminServer(
         enabled,
-        address(Settings.ADMIN_SERVER_ADDRESS, enabled),
+        followsClients ? Objects.requireNonNullElse(loopbackOf(ports), address) : address,
         port(Settings.ADMIN_SERVER_PORT, enabled),
         options.text(Settings.ADMIN_SERVER_PORT).isGiven(),
         options.get(Settings.ADMIN_IDLE_TIMEOUT),

@@ -22,6 +22,7 @@ import conclave.server.config.HeapShares;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.Settings;
 import conclave.server.http.ActivityPages;
+import conclave.server.http.LocalHosts;
 import conclave.server.http.ReleasePages;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.ReplicatedKeyspace;
@@ -135,6 +136,7 @@ public final class EtcdPort implements ServerStatus.EtcdPortView, AutoCloseable 
                   words::newHandler,
                   new EtcdCallProbe(status.metrics(), settings, status.lostWatchers()),
                   routes -> {
+                    LocalHosts.check(routes, status);
                     if (settings.member() != null) {
                       pages.addToEtcdPort(routes);
                       release.addToEtcdPort(routes);

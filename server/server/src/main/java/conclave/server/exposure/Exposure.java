@@ -4,6 +4,7 @@ import static conclave.server.exposure.Finding.Level.EXPOSED;
 import static conclave.server.exposure.Finding.Level.OK;
 import static conclave.server.exposure.Finding.Level.WARNING;
 
+import conclave.server.config.FourLetterWordNames;
 import conclave.server.config.Protection;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.Settings;
@@ -16,14 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** Judges a server's ports and settings, for {@code conclave status --security}. */
 public final class Exposure {
   private static final Duration MIN_CERTIFICATE_LIFE = Duration.ofDays(30);
 
   private static final Pattern ABOUT_SECURITY =
-      Pattern.compile("(?i)ssl|tls|sasl|auth|protect|super|acl|kerberos|secure|audit|store");
+      Pattern.compile("(?i)ssl|tls|sasl|auth|super|acl|kerberos|secure|audit|store");
 
   private final ServerFacts facts;
   private final ServerConfig config;
@@ -99,7 +99,7 @@ public final class Exposure {
 
   private void checkListings() {
     List<String> words =
-        Stream.of("dump", "wchc", "wchp").filter(config.enabledWords()::contains).toList();
+        FourLetterWordNames.WITH_PATHS.stream().filter(config.enabledWords()::contains).toList();
     if (!words.isEmpty()) {
       add(
           WARNING,

@@ -232,20 +232,10 @@ final class PortExposure {
     if (protection.commands()) {
       return Access.closed("reads the probes");
     }
-    boolean givesSnapshots =
-        (admin.snapshotEnabled() || admin.restoreEnabled())
-            && !protection.snapshots()
-            && !facts.hasEtcdUsers()
-            && (facts.isRootOpen() || config.features().skipAcl());
-    return givesSnapshots
-        ? new Access(
-            EXPOSED,
-            "downloads or replaces all data, with a made-up password",
-            "set protect.snapshots=true, or protect.commands=true")
-        : new Access(
-            WARNING,
-            "reads settings, clients, and paths and keys that are in use",
-            "set protect.commands=true");
+    return new Access(
+        WARNING,
+        "reads settings, clients, and open paths and keys that are in use",
+        "set protect.commands=true");
   }
 
   /** A console that reaches any port by TLS has the server's certificate, and needs a login. */
@@ -258,10 +248,7 @@ final class PortExposure {
         || (facts.bound().admin() >= 0 && config.adminServer().forceHttps())) {
       return Access.closed("nothing: it needs a login");
     }
-    String cure =
-        config.ports().console().needClientAuth()
-            ? "set ssl.trustStore.location"
-            : "set console.ssl and console.needClientAuth, or remove console.port";
+    String cure = "set console.ssl and console.needClientAuth, or remove console.port";
     return facts.bound().etcd() >= 0 && !checksEtcdUsers()
         ? new Access(EXPOSED, "reads and changes all keys, and znodes with open ACLs", cure, true)
         : anonymousSessions(cure);

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * What determines a server's exposure.
  *
- * @param isRootOpen whether the root's ACL grants all permissions to every client
  * @param hasEtcdUsers whether {@code auth enable} has run
  * @param sharesAuthority whether the ports for clients and for members trust a common authority
  * @param properties those of the JVM
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 public record ServerFacts(
     ServerConfig config,
     Bound bound,
-    boolean isRootOpen,
     boolean hasEtcdUsers,
     boolean sharesAuthority,
     Optional<Instant> certificateExpiry,

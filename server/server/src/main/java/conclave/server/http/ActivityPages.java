@@ -103,10 +103,7 @@ public final class ActivityPages implements AutoCloseable {
           default -> !viewer.apis().isEmpty();
         };
     if (!isAllowed) {
-      return AdminSite.answer(
-          request.authorizations().isEmpty() && request.certificate() == null ? 401 : 403,
-          name,
-          "The data is protected, so this command is for administrators; for keys, that is the super user or an etcd user with the role root. Use such a certificate, or send the header Authorization: digest user:password");
+      return access.refusalOfList(name, request);
     }
     try {
       Map<String, @Nullable Object> members = answer(name, request, viewer);

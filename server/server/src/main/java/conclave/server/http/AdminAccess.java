@@ -4,9 +4,7 @@ import conclave.etcd.auth.RootLogin;
 import conclave.http.Page;
 import conclave.http.RequestHead;
 import conclave.keyspace.Auth;
-import conclave.protocol.Acl;
 import conclave.protocol.Id;
-import conclave.protocol.Paths;
 import conclave.server.activity.Api;
 import conclave.server.admin.AuditLog;
 import conclave.server.auth.CertificateVerdict.Admitted;
@@ -14,7 +12,6 @@ import conclave.server.auth.Identities;
 import conclave.server.config.Protection;
 import conclave.server.loop.SharedTree;
 import conclave.state.AclRules;
-import conclave.state.Administrators;
 import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.List;
@@ -28,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which clients may run the AdminServer's commands, and writes their audit lines.
  *
- * @param skipAcl {@code skipACL}: every authenticated client may use unprotected snapshots
+ * @param skipAcl {@code skipACL}: no ACL hides a name
  * @param audit null if changes aren't logged
  */
 public record AdminAccess(
@@ -39,10 +36,14 @@ public record AdminAccess(
     @Nullable AuditLog audit) {
   private static final Pattern DIGEST = Pattern.compile("(?i:digest) +([^:]+):(.*)");
   private static final int MOST_PASSWORDS = 4;
+  private static final String FOR_ADMINISTRATORS =
+      "This command is for administrators. Use an administrator's certificate, or send the header Authorization: digest user:password";
 
   /** The answer to a client that may not run an ordinary command; null for a client that may. */
   @Nullable Page refusalOfCommand(String command, RequestHead request) {
-    return protection.commands() ? refusalUnlessAdministrator(command, request) : null;
+    return protection.commands() && !isAdministrator(request)
+        ? refused(command, request, FOR_ADMINISTRATORS)
+        : null;
   }
 
   /** Logs a command that changes or copies something, whether it was done or refused. */
@@ -63,41 +64,43 @@ public record AdminAccess(
     return ids != null && (AclRules.isSuper(ids) || tree.look(state -> state.isAdministrator(ids)));
   }
 
-  private @Nullable Page refusalUnlessAdministrator(String command, RequestHead request) {
-    if (isAdministrator(request)) {
-      return null;
-    }
-    List<Id> ids = provenIds(request);
+  /** Without these settings, any client can become an administrator by changing the ACL of /. */
+  private boolean seesAllZnodes(List<Id> ids) {
+    return AclRules.isSuper(ids)
+        || (protection.root() || protection.coversSnapshots())
+            && tree.look(state -> state.isAdministrator(ids));
+  }
+
+  private Page refused(String command, RequestHead request, String why) {
     boolean isAnonymous = request.authorizations().isEmpty() && request.certificate() == null;
-    return AdminSite.answer(
-        ids == null || isAnonymous ? 401 : 403,
+    return AdminSite.answer(provenIds(request) == null || isAnonymous ? 401 : 403, command, why);
+  }
+
+  /** The answer to a client whose {@link #viewer} doesn't see what a command lists. */
+  Page refusalOfList(String command, RequestHead request) {
+    return refused(
         command,
-        "This command is for administrators (protect.%s). Use an administrator's certificate, or send the header Authorization: digest user:password"
-            .formatted(protection.commands() ? "commands" : "snapshots"));
+        request,
+        "The data is protected, so this command is for administrators; for keys, that is the super user or an etcd user with the role root. Use such a certificate, or send the header Authorization: digest user:password");
   }
 
   /** The answer to a client that may not take a snapshot; null for a client that may. */
   @Nullable Page refusal(String command, RequestHead request) {
-    if (protection.coversSnapshots()) {
-      return refusalUnlessAdministrator(command, request);
-    }
     List<Id> ids = provenIds(request);
-    if (ids == null || request.authorizations().isEmpty()) {
-      return AdminSite.answer(
-          401,
-          command,
-          "Not authenticated. Send the header Authorization: digest user:password (or ip, or"
-              + " x509)");
+    if (ids != null && seesAllZnodes(ids)) {
+      return null;
     }
-    return skipAcl || hasAllPermissions(ids)
-        ? null
-        : AdminSite.answer(403, command, "Not authorized: needs all permissions (cdrwa) on /");
+    return refused(
+        command,
+        request,
+        protection.root() || protection.coversSnapshots()
+            ? FOR_ADMINISTRATORS
+            : "This command is for the super user: set DigestAuthenticationProvider.superDigest, and send the header Authorization: digest super:password. With protect.snapshots=true, other administrators may use it, too");
   }
 
   /**
    * Like {@link #refusal}, for a command that also reveals or replaces the keys of the etcd API.
-   * While etcd's users are enabled, it needs the super user or etcd's root, even with {@code
-   * skipACL}.
+   * While etcd's users are enabled, it needs the super user, or also etcd's root.
    */
   @Nullable Page refusalForAllData(String command, RequestHead request) {
     Page refusal = refusal(command, request);
@@ -141,7 +144,7 @@ public record AdminAccess(
     }
     // A console sends "anonymous" for the sake of 0.4.0, which doesn't know "visitor".
     boolean isAnonymous = request.parameters().containsKey("anonymous") && !isForVisitor(request);
-    List<Id> reader = isAnonymous ? List.of() : isAdministrator ? null : ids;
+    List<Id> reader = isAnonymous ? List.of() : seesAllZnodes(ids) ? null : ids;
     return new Viewer(apis, skipAcl ? null : reader, tree, identities.schemes());
   }
 
@@ -187,10 +190,5 @@ public record AdminAccess(
       return List.of();
     }
     return Admitted.at(request.tls()).after(identities.ofAddress(request.client()));
-  }
-
-  private boolean hasAllPermissions(List<Id> ids) {
-    List<Acl> acl = tree.look(state -> state.acl(Paths.ROOT));
-    return acl == null || Administrators.haveAllPermissions(ids, acl, identities.schemes());
   }
 }

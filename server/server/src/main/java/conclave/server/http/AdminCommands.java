@@ -6,8 +6,10 @@ import conclave.http.PageThread;
 import conclave.http.RequestHead;
 import conclave.keyspace.MappedList;
 import conclave.protocol.HostPort;
+import conclave.protocol.Paths;
 import conclave.protocol.Zxid;
 import conclave.replica.admission.TenantUsage;
+import conclave.server.activity.Api;
 import conclave.server.admin.ConnectionView;
 import conclave.server.admin.Counter;
 import conclave.server.admin.FourLetterWords;
@@ -35,6 +37,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +53,8 @@ public final class AdminCommands {
           "observer_connection_stat_reset",
           "set_trace_mask",
           "stat_reset");
+
+  private static final Set<String> WITH_PATHS = Set.of("dump", "watches", "watches_by_path");
 
   private final ServerView view;
   private final AdminAccess access;
@@ -67,9 +72,7 @@ public final class AdminCommands {
 
   private interface Capture {
     void run(
-        Map<String, @Nullable Object> members,
-        Map<String, String> parameters,
-        Report.Retention retention);
+        Map<String, @Nullable Object> members, RequestHead request, Report.Retention retention);
   }
 
   private record Command(String name, boolean needsServing, Listed listed, Capture capture) {}
@@ -112,6 +115,9 @@ public final class AdminCommands {
       exchange.respond(refusal);
     } else if (command == null) {
       exchange.respond(AdminSite.answer(200, name, "Unknown command: " + name));
+    } else if (WITH_PATHS.contains(command.name())
+        && !access.viewer(exchange.request()).sees(Api.ZNODES)) {
+      exchange.respond(access.refusalOfList(name, exchange.request()));
     } else if (command.needsServing() && !view.isServing()) {
       exchange.respond(AdminSite.answer(200, name, FourLetterWords.NOT_SERVING));
     } else {
@@ -131,7 +137,7 @@ public final class AdminCommands {
         command.listed().memoryBytes(view),
         retention -> {
           Map<String, @Nullable Object> members = new LinkedHashMap<>();
-          command.capture().run(members, request.parameters(), retention);
+          command.capture().run(members, request, retention);
           audit(command, request, members.get("error") == null);
           members.put("command", command.name());
           members.putIfAbsent("error", null);
@@ -144,7 +150,7 @@ public final class AdminCommands {
     serving((m, p) -> view.resetConnectionStats(), "connection_stat_reset", "crst");
     listing(Listed.CONNECTIONS, (m, p, r) -> connections(m, true), "connections", "cons");
     serving((m, p) -> directories(m), "dirs");
-    listing(Listed.SESSIONS, (m, p, r) -> dump(m, r), "dump");
+    listing(Listed.SESSIONS, (m, p, r) -> dump(m, shown(r.of(view.ephemerals()), p)), "dump");
     always((m, p) -> environment(m), "environment", "env", "envi");
     always((m, p) -> m.put("tracemask", words.traceMask()), "get_trace_mask", "gtmk");
     serving((m, p) -> digests(m), "hash");
@@ -172,12 +178,13 @@ public final class AdminCommands {
         "stats",
         "stat");
     always((m, p) -> systemProperties(m), "system_properties", "sysp");
-    listing(Listed.TENANTS, (m, p, r) -> tenants(m), "tenants");
+    listing(
+        Listed.TENANTS, (m, p, r) -> tenants(m, access.viewer(p).mayList(Paths.ROOT)), "tenants");
     serving((m, p) -> m.put("current_config", votingView()), "voting_view");
     listing(Listed.NOTHING, (m, p, r) -> watchSummary(m), "watch_summary", "wchs");
     listing(
         Listed.WATCHES,
-        (m, p, r) -> m.put("session_id_to_watched_paths", r.of(view.dataWatches())),
+        (m, p, r) -> m.put("session_id_to_watched_paths", shown(r.of(view.dataWatches()), p)),
         "watches",
         "wchc");
     listing(
@@ -186,7 +193,8 @@ public final class AdminCommands {
             m.put(
                 "path_to_session_ids",
                 new Json.Members(
-                    new SessionsByPath(r.of(view.dataWatches()), Comparator.naturalOrder()))),
+                    new SessionsByPath(
+                        replaced(r.of(view.dataWatches()), p), Comparator.naturalOrder()))),
         "watches_by_path",
         "wchp");
     always((m, p) -> zabState(m), "zabstate");
@@ -197,7 +205,7 @@ public final class AdminCommands {
   }
 
   private void serving(Action action, String... itsNames) {
-    register(true, Listed.NOTHING, (m, p, r) -> action.run(m, p), itsNames);
+    register(true, Listed.NOTHING, (m, p, r) -> action.run(m, p.parameters()), itsNames);
   }
 
   private void listing(Listed listed, Capture capture, String... itsNames) {
@@ -206,7 +214,7 @@ public final class AdminCommands {
   }
 
   private void always(Action action, String... itsNames) {
-    register(false, Listed.NOTHING, (m, p, r) -> action.run(m, p), itsNames);
+    register(false, Listed.NOTHING, (m, p, r) -> action.run(m, p.parameters()), itsNames);
   }
 
   private void register(boolean needsServing, Listed listed, Capture capture, String... itsNames) {
@@ -271,16 +279,25 @@ public final class AdminCommands {
     return members;
   }
 
-  /** Those that have caused the most load come first. */
-  private void tenants(Map<String, @Nullable Object> members) {
+  /**
+   * Those that have caused the most load come first.
+   *
+   * @param showsTop whether the children of / may be named, after which a tenant may be named
+   */
+  private void tenants(Map<String, @Nullable Object> members, boolean showsTop) {
     Comparator<Map.Entry<String, TenantUsage>> byCost =
         Comparator.comparingLong(tenant -> tenant.getValue().cost());
     members.put(
         "tenants",
         new MappedList<>(
-            view.tenants().entrySet().stream().sorted(byCost.reversed()).toList(),
+            view.tenants().entrySet().stream()
+                .filter(tenant -> showsTop || !tenant.getKey().contains("/"))
+                .sorted(byCost.reversed())
+                .toList(),
             tenant -> tenant(tenant.getKey(), tenant.getValue())));
-    members.put("subtrees", view.largestSubtrees().stream().map(AdminCommands::subtree).toList());
+    members.put(
+        "subtrees",
+        showsTop ? new MappedList<>(view.largestSubtrees(), AdminCommands::subtree) : List.of());
   }
 
   private static Map<String, Object> subtree(Subtrees.Size size) {
@@ -311,7 +328,7 @@ public final class AdminCommands {
     members.put("logdir_size", view.logDirSizeBytes());
   }
 
-  private void dump(Map<String, @Nullable Object> members, Report.Retention retention) {
+  private void dump(Map<String, @Nullable Object> members, Map<Long, List<String>> ephemerals) {
     Map<Long, List<Long>> expiring = new TreeMap<>();
     ServerView.MemberView member = view.member();
     // As in ZooKeeper, a learner lists no sessions, because the leader expires them.
@@ -322,7 +339,21 @@ public final class AdminCommands {
           .add(session.sessionId());
     }
     members.put("expiry_time_to_session_ids", expiring);
-    members.put("session_id_to_ephemeral_paths", retention.of(view.ephemerals()));
+    members.put("session_id_to_ephemeral_paths", ephemerals);
+  }
+
+  /** Cuts each path before its first hidden name when it is read. */
+  private Map<Long, List<String>> shown(Map<Long, List<String>> paths, RequestHead request) {
+    UnaryOperator<String> shown = access.viewer(request).shownPaths();
+    paths.replaceAll((session, own) -> new MappedList<>(own, shown));
+    return paths;
+  }
+
+  /** Like {@link #shown}, for lists that are sorted in place afterwards. */
+  private Map<Long, List<String>> replaced(Map<Long, List<String>> paths, RequestHead request) {
+    UnaryOperator<String> shown = access.viewer(request).shownPaths();
+    paths.values().forEach(own -> own.replaceAll(shown));
+    return paths;
   }
 
   private void environment(Map<String, @Nullable Object> members) {

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * restored tree
  *
  * <ul>
- *   <li>is durable when the command is answered;
+ *   <li>is durable when the command is answered, and the old files are in {@code replaced-N};
  *   <li>has no sessions and no ephemerals: all clients see their sessions expire and start new
  *       ones;
  *   <li>begins a new epoch and a later revision, so that it is newer than everything a client has

@@ -8,8 +8,10 @@ import conclave.server.activity.Names;
 import conclave.server.loop.SharedTree;
 import conclave.state.AclRules;
 import conclave.state.AuthSchemes;
+import conclave.state.StateMachine;
 import java.util.List;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,13 @@ record Viewer(Set<Api> apis, @Nullable List<Id> ids, SharedTree tree, AuthScheme
       }
     }
     return path;
+  }
+
+  /** Returns {@link #shown} for many paths of znodes. Without closed ACLs, it reads no tree. */
+  UnaryOperator<String> shownPaths() {
+    return tree.look(StateMachine::hasHadClosedAcls)
+        ? path -> shown(Api.ZNODES, path)
+        : path -> path;
   }
 
   /** Returns a message up to the first hidden name of a path in it. */

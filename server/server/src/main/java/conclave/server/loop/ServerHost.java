@@ -196,7 +196,7 @@ final class ServerHost implements Host {
           List<Path> places = storage.keepFiles(afterZxid);
           if (!places.isEmpty()) {
             LOG.warn(
-                "The leader's data may replace this server's transactions{}. {} Their files are kept"
+                "Other data may replace this server's transactions{}. {} Their files are kept"
                     + " in {}; delete that when you don't need it.",
                 afterZxid == 0 ? "" : " after " + Zxid.hex(afterZxid),
                 why,

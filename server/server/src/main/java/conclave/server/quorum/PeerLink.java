@@ -201,7 +201,7 @@ final class PeerLink extends ChannelInboundHandlerAdapter implements LearnerAdmi
     }
     identify(LearnerInfo.read(data).serverId());
     traffic = new LearnerTraffic(sid, remote());
-    port.introduced(this, traffic);
+    port.introduced(this, traffic, packet.is(QuorumPacketType.OBSERVERINFO));
   }
 
   /** Sets the other server's id, and counts the traffic if that is a member. */

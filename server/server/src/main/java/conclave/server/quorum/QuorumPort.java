@@ -1,6 +1,7 @@
 package conclave.server.quorum;
 
 import conclave.protocol.HostPort;
+import conclave.protocol.LearnerInfo;
 import conclave.protocol.QuorumPacket;
 import conclave.replica.peers.BackOff;
 import conclave.replica.peers.ElectionPeers;
@@ -10,12 +11,15 @@ import conclave.server.loop.OutgoingSnapshot;
 import conclave.server.transport.DescriptorBudget;
 import conclave.storage.snapshot.ReceivedSnapshot;
 import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
 import io.netty.util.collection.LongObjectHashMap;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -42,6 +46,9 @@ final class QuorumPort {
 
   /** For connecting to a leader: a new one may not be listening yet. */
   private static final int MOST_ATTEMPTS = 9;
+
+  private static final AttributeKey<SaslAcceptance> LOGIN =
+      AttributeKey.valueOf(QuorumPort.class, "login");
 
   private final PeerTransport context;
   private final Map<Long, PeerMetrics> metrics = new ConcurrentHashMap<>();
@@ -92,6 +99,7 @@ final class QuorumPort {
     unidentified.add(channel, context.settings().greetingTimeoutMs(), QuorumPort::refuse);
     SaslAcceptance acceptance = context.security().newAcceptance(channel);
     if (acceptance != null) {
+      channel.attr(LOGIN).set(acceptance);
       channel
           .pipeline()
           .addLast(
@@ -109,7 +117,7 @@ final class QuorumPort {
   }
 
   /** Handles a learner's first packet, with its server id. */
-  void introduced(PeerLink link, LearnerTraffic statistics) {
+  void introduced(PeerLink link, LearnerTraffic statistics, boolean isObserver) {
     Channel channel = link.channel();
     if (channel != null) {
       unidentified.remove(channel);
@@ -125,10 +133,39 @@ final class QuorumPort {
         link.refuse("the limit for open files (ulimit -n) allows no further follower or observer");
       } else {
         others.add(link);
-        link.admit();
+        admitOther(link, isObserver);
       }
     } else {
       admission.introduced(link);
+    }
+  }
+
+  /**
+   * Members, and followers that wait to be added, may be behind NAT. Any other learner needs a
+   * certificate, a login or an allowed host.
+   */
+  private void admitOther(PeerLink link, boolean isObserver) {
+    Channel channel = Objects.requireNonNull(link.channel());
+    SaslAcceptance login = channel.attr(LOGIN).get();
+    if (!isObserver
+        || peers.isMemberOrCaller(LearnerInfo.withoutVote(link.sid()))
+        || context.security().hasTrustedCertificate(channel)
+        || login != null && login.isProven()) {
+      link.admit();
+      return;
+    }
+    link.hold();
+    AllowedHosts.include(((InetSocketAddress) channel.remoteAddress()).getAddress(), context)
+        .thenAcceptAsync(isAllowed -> hostChecked(link, isAllowed), context.loop());
+  }
+
+  private static void hostChecked(PeerLink link, boolean isAllowed) {
+    if (!isAllowed) {
+      link.refuse(
+          "it is a backup or an unlisted observer, and has neither a certificate nor a member's"
+              + " address. To give it all data, add its host to quorum.allowedHosts");
+    } else if (!link.isClosed()) {
+      link.admit();
     }
   }
 

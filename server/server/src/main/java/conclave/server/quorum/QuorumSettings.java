@@ -6,6 +6,7 @@ import conclave.server.config.ServerConfig.EnsembleServer;
 import conclave.server.config.ServerConfig.QuorumAddress;
 import conclave.server.config.ServerConfig.QuorumSecurity;
 import conclave.server.config.ServerConfig.QuorumSockets;
+import conclave.server.config.Settings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
  * @param sid this server's id
  * @param myId the file that contains it
  * @param members all members, including this one
+ * @param allowedHosts see {@link AllowedHosts}
  * @param greetingTimeoutMs how long an incoming connection may take to identify itself
  * @param heardWithinMs the longest silence of a healthy learner, because leaders send heartbeats
  * @param connectLimitMs how long to try to connect to a leader
@@ -33,6 +35,7 @@ public record QuorumSettings(
     SortedMap<Long, EnsembleServer> members,
     QuorumSockets sockets,
     QuorumSecurity security,
+    List<String> allowedHosts,
     int greetingTimeoutMs,
     int heardWithinMs,
     int connectLimitMs,
@@ -67,6 +70,7 @@ public record QuorumSettings(
         ensemble.servers(),
         ensemble.sockets(),
         ensemble.security(),
+        config.get(Settings.QUORUM_ALLOWED_HOSTS),
         greetingMs > 0 ? greetingMs : ensemble.timing().syncLimitTicks() * tickMs,
         tickMs,
         ensemble.timing().connectToLearnerMasterLimitTicks() * tickMs,
@@ -84,6 +88,7 @@ public record QuorumSettings(
         others,
         sockets,
         security,
+        allowedHosts,
         greetingTimeoutMs,
         heardWithinMs,
         connectLimitMs,

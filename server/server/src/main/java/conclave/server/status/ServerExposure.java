@@ -1,7 +1,5 @@
 package conclave.server.status;
 
-import conclave.protocol.Acl;
-import conclave.protocol.Paths;
 import conclave.server.auth.Authorities;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.TlsPort;
@@ -9,11 +7,9 @@ import conclave.server.exposure.Exposure;
 import conclave.server.exposure.Finding;
 import conclave.server.exposure.ServerFacts;
 import conclave.server.loop.SharedTree;
-import conclave.state.AclRules;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /** Collects the facts from which {@link Exposure} judges a running server. */
 public record ServerExposure(
@@ -36,15 +32,9 @@ public record ServerExposure(
   }
 
   private ServerFacts facts(boolean sharesAuthority) {
-    List<Acl> root = tree.look(state -> state.acl(Paths.ROOT));
-    boolean isRootOpen =
-        root == null
-            || IntStream.of(Acl.READ, Acl.WRITE, Acl.CREATE, Acl.DELETE, Acl.ADMIN)
-                .allMatch(permission -> AclRules.permits(root, permission, List.of()));
     return new ServerFacts(
         status.config(),
         bound.get(),
-        isRootOpen,
         tree.keyspace().auth().isEnabled(),
         sharesAuthority,
         status.certificateExpiry(),

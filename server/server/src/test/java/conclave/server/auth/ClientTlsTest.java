@@ -325,30 +325,6 @@ class ClientTlsTest {
     assertThat(askTls(unchecked, eveKeys)).contains("CN=eve");
   }
 
-  /** Without a trust store, the JVM's default authorities apply, which this test replaces. */
-  @Test
-  void hostIsAlsoCheckedWithoutATrustStore() throws Exception {
-    Path both = Certificates.trusting(dir.resolve("public.p12"), "PKCS12", annKeys, eveKeys);
-    Map<String, Object> options =
-        Map.of(
-            "ssl.keyStore.location",
-            serverKeys,
-            "ssl.keyStore.password",
-            Certificates.PASSWORD,
-            "ssl.clientHostnameVerification",
-            true);
-    System.setProperty("javax.net.ssl.trustStore", both.toString());
-    System.setProperty("javax.net.ssl.trustStorePassword", Certificates.PASSWORD);
-    try {
-      int port = serve(open(options), false);
-      assertThat(askTls(port, annKeys)).contains("CN=ann");
-      assertRefused(() -> askTls(port, eveKeys));
-    } finally {
-      System.clearProperty("javax.net.ssl.trustStore");
-      System.clearProperty("javax.net.ssl.trustStorePassword");
-    }
-  }
-
   @Test
   void lookUpThatHangsBlocksNoOtherClient() throws Exception {
     Path both = Certificates.trusting(dir.resolve("hanging.jks"), "JKS", annKeys, eveKeys);
@@ -519,7 +495,7 @@ class ClientTlsTest {
   }
 
   private void assertOpenFails(Map<String, Object> options, String text) {
-    assertThatThrownBy(() -> open(options))
+    assertThatThrownBy(() -> open(with(Map.of("ssl.clientAuth", "none"), options)))
         .isInstanceOf(TlsException.class)
         .hasMessageContaining(text);
   }

@@ -30,7 +30,9 @@ class StoreFormsTest {
   @TempDir Path dir;
 
   private static ServerConfig config(String... lines) throws Exception {
-    return ZooCfg.parse("dataDir=/d\nsecureClientPort=0\n" + String.join("\n", lines), Map.of());
+    return ZooCfg.parse(
+        "dataDir=/d\nsecureClientPort=0\nssl.clientAuth=none\n" + String.join("\n", lines),
+        Map.of());
   }
 
   private void openssl(String arguments) throws Exception {

@@ -1092,12 +1092,18 @@ class OptionTableTest {
   }
 
   private static ServerConfig parse(Row row, String value) throws ConfigException {
-    return ZooCfg.parse(MINIMAL + row.also() + row.key() + "=" + value + "\n", Map.of());
+    return ZooCfg.parse(
+        MINIMAL + trustFor(row) + row.also() + row.key() + "=" + value + "\n", Map.of());
   }
 
   private static ServerConfig parseProperty(Row row, String value) throws ConfigException {
     String name = row.source() == COMMAND_LINE ? row.key() : "zookeeper." + row.key();
-    return ZooCfg.parse(MINIMAL + row.also(), Map.of(name, value));
+    return ZooCfg.parse(MINIMAL + trustFor(row) + row.also(), Map.of(name, value));
+  }
+
+  private static String trustFor(Row row) {
+    boolean opensTls = Set.of("secureClientPort", "client.portUnification").contains(row.key());
+    return opensTls ? "ssl.trustStore.location=/ca.pem\n" : "";
   }
 
   @ParameterizedTest
@@ -1297,7 +1303,8 @@ class OptionTableTest {
   void secureClientPortHasItsOwnAddressSetting() throws ConfigException {
     ServerConfig config =
         ZooCfg.parse(
-            "dataDir=/d\nsecureClientPort=5\nsecureClientPortAddress=localhost\n", Map.of());
+            "dataDir=/d\nsecureClientPort=5\nsecureClientPortAddress=localhost\nssl.clientAuth=none",
+            Map.of());
 
     assertThat(config.ports().client()).isNull();
     assertThat(config.ports().secureClient()).isEqualTo(new ServerConfig.Listener("localhost", 5));

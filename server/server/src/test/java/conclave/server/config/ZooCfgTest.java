@@ -468,7 +468,8 @@ class ZooCfgTest {
             ZooCfg.parse(
                     MINIMAL
                         + "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider\n"
-                        + "DigestAuthenticationProvider.enabled=false\nsecureClientPort=2281\n",
+                        + "DigestAuthenticationProvider.enabled=false\nsecureClientPort=2281\n"
+                        + "ssl.trustStore.location=/ca.pem\n",
                     Map.of(
                         "zookeeper.authProvider.2",
                         "org.apache.zookeeper.server.auth.EnsembleAuthenticationProvider"))

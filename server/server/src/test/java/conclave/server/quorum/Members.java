@@ -130,6 +130,7 @@ final class Members {
         servers,
         sockets,
         security,
+        List.of(),
         greetingTimeoutMs,
         heardWithinMs,
         connectLimitMs,

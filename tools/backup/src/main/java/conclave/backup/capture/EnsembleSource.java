@@ -107,7 +107,8 @@ public final class EnsembleSource implements Source {
         "No leader accepts the backup ("
             + String.join("; ", failures)
             + "). The ensemble needs a quorum. If its members use TLS or SASL between them, check --config"
-            + " (docs/operate/certificates.md#backups); the leader logs why it refuses");
+            + " (docs/operate/certificates.md#backups). Otherwise this host must be a member's, or be in"
+            + " their quorum.allowedHosts. The leader logs why it refuses");
   }
 
   /**

@@ -1,23 +1,19 @@
 package conclave.console.web;
 
 import conclave.admin.connection.HttpEndpoint;
+import conclave.http.HostNames;
 import conclave.http.RequestHead;
 import conclave.protocol.HostPort;
 import conclave.recipes.json.Json;
-import io.netty.util.NetUtil;
 import java.net.URI;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Keeps other websites from using the console through a visitor's browser. */
 public final class OriginGuard {
-  private static final Pattern HOST = Pattern.compile("(\\[[^]]+]|[^:]+)(:\\d+)?");
   private static final Map<String, String> API_HEADERS =
       Map.of(
           "Content-Security-Policy",
@@ -26,7 +22,7 @@ public final class OriginGuard {
           "same-origin");
 
   private final String scheme;
-  private final Set<String> hosts = new HashSet<>(Set.of("localhost"));
+  private final HostNames hosts;
   private final List<String> origins;
   private final List<String> corsOrigins;
 
@@ -39,8 +35,9 @@ public final class OriginGuard {
     this.scheme = scheme;
     this.origins = urls.stream().map(OriginGuard::origin).toList();
     this.corsOrigins = corsUrls.stream().map(OriginGuard::origin).toList();
-    hosts.add(host.toLowerCase(Locale.ROOT));
-    urls.forEach(url -> hosts.add(host(url)));
+    this.hosts =
+        new HostNames(
+            Stream.concat(Stream.of(host), urls.stream().map(OriginGuard::host)).toList());
   }
 
   private static String origin(URI url) {
@@ -55,12 +52,8 @@ public final class OriginGuard {
 
   /** Refuses unknown names, which an attacker's DNS may have pointed at this address. */
   public void checkHost(RequestHead request) {
-    Matcher host = HOST.matcher(header(request, "Host"));
-    String name = host.matches() ? host.group(1) : "";
-    if (!hosts.contains(name)
-        && !NetUtil.isValidIpV4Address(name)
-        && !NetUtil.isValidIpV6Address(name)) {
-      throw foreign("The host " + Json.line(name));
+    if (!hosts.admit(request)) {
+      throw foreign("The host " + Json.line(HostNames.of(request)));
     }
   }
 
