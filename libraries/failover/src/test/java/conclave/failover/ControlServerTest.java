@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.harness.Http;
+import conclave.harness.RawClient;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.http.HttpClient;
@@ -93,6 +94,17 @@ class ControlServerTest implements ControlServer.RequestHandler {
         Http.at("http://" + address).authorization("Bearer secret").header("Origin", "null");
 
     assertThat(text(website.post(path, ""))).isEqualTo("403 requests from browsers are refused");
+  }
+
+  @Test
+  void theStatusIsRefusedUnderTheNameOfAWebsite() throws Exception {
+    try (RawClient browser = RawClient.open(server.port.address().getPort())) {
+      browser.sendBytes(
+          "GET /status HTTP/1.1\r\nHost: evil.example\r\nConnection: close\r\n\r\n"
+              .getBytes(StandardCharsets.UTF_8));
+      assertThat(new String(browser.readToEnd(), StandardCharsets.UTF_8))
+          .startsWith("HTTP/1.1 403");
+    }
   }
 
   @Test

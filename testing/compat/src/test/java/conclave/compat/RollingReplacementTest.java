@@ -2,11 +2,15 @@ package conclave.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.Command;
+import conclave.harness.Jvm;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -66,8 +70,17 @@ final class RollingReplacementTest extends EnsembleTests {
   @Test
   @Timeout(1_200)
   @Tag("slow")
-  void latestReleaseWithKeysIsReplacedUnderLoad() throws Exception {
-    thereAndBackWithKeys(ReleaseBuild.V0_7_0, "LLL", false);
+  void latestReleaseWithKeysIsReplacedUnderLoad(@TempDir Path home) throws Exception {
+    ReleaseBuild.V0_7_0.ensureBuilt();
+    Route route = new Route(Mix.of("LLL"), Mix.of("CCC"));
+    Ensemble ensemble = start(route.first(), sid -> Jetcd.withPort(withManySnapshots()));
+    String repository = home.resolve("repository").toString();
+    try (BackupProcess backup =
+        new BackupProcess(
+            home, ensemble.connectString(), ensemble.server(1), List.of(repository))) {
+      thereAndBack(ensemble, route, () -> backup.awaitStored(backup.metric("stored_zxid") + 1));
+    }
+    Command.of(Jvm.conclave(), "backup", "verify", repository).run().orFail();
   }
 
   /**
@@ -87,17 +100,10 @@ final class RollingReplacementTest extends EnsembleTests {
   @Tag("slow")
   void releaseExchangesSnapshotsWithKeysUnderLoad(ReleaseBuild release, String letters)
       throws Exception {
-    thereAndBackWithKeys(release, letters, true);
-  }
-
-  private void thereAndBackWithKeys(ReleaseBuild release, String letters, boolean bySnapshot)
-      throws Exception {
     release.ensureBuilt();
     thereAndBack(
         new Route(Mix.of(letters), Mix.of("CCC")),
-        sid ->
-            Jetcd.withPort(withManySnapshots())
-                .with("forceSnapshotSync", Boolean.toString(bySnapshot)));
+        sid -> Jetcd.withPort(withManySnapshots()).with("forceSnapshotSync", "true"));
   }
 
   /** Each version starts from snapshots that the other has written. */
@@ -110,7 +116,10 @@ final class RollingReplacementTest extends EnsembleTests {
   }
 
   private void thereAndBack(Route route, IntFunction<ServerSpec> specs) throws Exception {
-    Ensemble ensemble = start(route.first(), specs);
+    thereAndBack(start(route.first(), specs), route, () -> {});
+  }
+
+  private void thereAndBack(Ensemble ensemble, Route route, Runnable afterEach) throws Exception {
     try (Load load = Load.start(ensemble, CLIENTS);
         KeyLoad keys = KeyLoad.start(ensemble)) {
       keys.awaitProgress();
@@ -119,6 +128,7 @@ final class RollingReplacementTest extends EnsembleTests {
           replace(ensemble, sid, kinds.kind(sid));
           load.awaitProgress();
           keys.awaitProgress();
+          afterEach.run();
         }
       }
       load.end();
