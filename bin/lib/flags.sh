@@ -130,6 +130,8 @@ jmx_flags() {
     case ${JMXAUTH:-} in [Tt][Rr][Uu][Ee]) return 0 ;; esac
     if [ -z "${JMXHOSTNAME:-}" ]; then
       jmx+=(-Dcom.sun.management.jmxremote.host=127.0.0.1 -Djava.rmi.server.hostname=127.0.0.1)
+    elif [[ $JMXHOSTNAME =~ ^(localhost|127\.[0-9.]+|::1)$ ]]; then
+      jmx+=("-Dcom.sun.management.jmxremote.host=$JMXHOSTNAME")
     else
       echo "JMX port $JMXPORT has no authentication: a client that reaches it can run code as this server's user." \
         "Protect it with a firewall, or set JMXAUTH=true and JMXSSL=true." >&2

@@ -7,7 +7,7 @@ metricsProvider.className: org.apache.zookeeper.metrics.prometheus.PrometheusMet
 {{- if or (not (include "conclave.usesTls" .)) .Values.tls.allowPlaintext }}
 clientPort: 2181
 {{- end }}
-{{- if .Values.networkPolicy.enabled }}
+{{- if and .Values.networkPolicy.enabled (not (hasKey (.Values.config | default dict) "quorum.allowedHosts")) }}
 quorum.allowedHosts: "*"
 {{- end }}
 {{- if .Values.etcd.enabled }}

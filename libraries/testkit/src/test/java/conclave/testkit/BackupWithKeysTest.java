@@ -114,7 +114,7 @@ class BackupWithKeysTest {
         TestServer to = TestServer.start(SETTINGS)) {
       fill(from.server());
       enableUsers(from.server());
-      byte[] backup = download(from.server(), "snapshot", ROOT);
+      byte[] backup = download(from.server(), "snapshot", SUPER);
       assertThat(files(from.dataDir())).noneMatch(name -> name.endsWith("-tmp"));
       restore(to.server(), "restore", SUPER, backup);
       for (int life = 0; life < 2; life++) {

@@ -55,13 +55,16 @@ class HttpPortsTest {
 
   @Test
   void secretsInSystemPropertiesAreNotShown() throws Exception {
-    System.setProperty("test.command", "run -Dzookeeper.ssl.keyStore.password='very secret'");
+    System.setProperty("conclave.command", "run -Dzookeeper.ssl.keyStore.password='very secret'");
+    System.setProperty("agent.key", "very secret");
     try (TestServer server = TestServer.start(ADMIN)) {
       assertThat(Http.at(server.server().adminPort()).get("/commands/sysp").body())
-          .contains("\"test.command\" : \"run -Dzookeeper.ssl.keyStore.password=***\"")
+          .contains("\"agent.key\" : \"***\"", "\"os.name\" : \"Linux\"")
+          .contains("\"conclave.command\" : \"run -Dzookeeper.ssl.keyStore.password=***\"")
           .doesNotContain("very secret");
     } finally {
-      System.clearProperty("test.command");
+      System.clearProperty("conclave.command");
+      System.clearProperty("agent.key");
     }
   }
 

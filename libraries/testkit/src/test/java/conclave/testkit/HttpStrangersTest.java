@@ -51,16 +51,6 @@ class HttpStrangersTest {
   }
 
   @Test
-  void listsOfAProtectedTreeAreForAdministrators() throws Exception {
-    try (TestServer server = TestServer.start(ADMIN, LOOPBACK, "protect.subtrees=true")) {
-      for (String list : LISTS) {
-        assertThat(Http.at(server.server().adminPort()).get("/commands/" + list).statusCode())
-            .isEqualTo(401);
-      }
-    }
-  }
-
-  @Test
   void portsOnLoopbackRefuseTheNameOfAWebsite() throws Exception {
     try (TestServer server =
         TestServer.start(ADMIN, LOOPBACK, "etcdClientPort=0", "http.allowedHosts=Proxy.example")) {

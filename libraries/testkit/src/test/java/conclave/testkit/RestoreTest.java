@@ -547,6 +547,7 @@ class RestoreTest {
               List.of(
                   "dataDir=" + ensemble.dataDir(1),
                   "clientPort=0",
+                  ANN_IS_SUPER,
                   "admin.serverPort=0",
                   "admin.serverAddress=127.0.0.1"));
       try (ConclaveServer alone =

@@ -25,6 +25,7 @@ public final class RequestHead {
   private final @Nullable SslHandler tls;
   private final @Nullable X509Certificate certificate;
   private final boolean isAtLoopbackPort;
+  private final boolean isFromThisHost;
 
   private RequestHead(HttpRequest request, Channel channel, InetAddress client) {
     QueryStringDecoder uri = new QueryStringDecoder(request.uri());
@@ -33,6 +34,10 @@ public final class RequestHead {
     this.query = uri.parameters();
     this.client = client;
     this.tls = channel.pipeline().get(SslHandler.class);
+    this.isFromThisHost =
+        client.isLoopbackAddress()
+            || channel.localAddress() instanceof InetSocketAddress own
+                && client.equals(own.getAddress());
     this.isAtLoopbackPort =
         channel.parent() != null
             && channel.parent().localAddress() instanceof InetSocketAddress port
@@ -107,6 +112,11 @@ public final class RequestHead {
    */
   public InetAddress client() {
     return client;
+  }
+
+  /** Whether the client's address is a loopback address, or the one that it has connected to. */
+  public boolean isFromThisHost() {
+    return isFromThisHost;
   }
 
   /** Whether the port listens only on a loopback address, and the connection has no TLS. */

@@ -236,7 +236,13 @@ public final class ConclaveServer implements AutoCloseable {
 
     AdminAccess access =
         new AdminAccess(
-            tree, identities, config.security().protection(), config.features().skipAcl(), audit);
+            tree,
+            identities,
+            config.security().protection(),
+            config.features().skipAcl(),
+            config.ports().etcd().listeners().stream()
+                .allMatch(each -> each.address().isLoopback()),
+            audit);
     this.activity = new ServerActivity(status, access, loops);
     ReleaseHost host = new ReleaseHost(status, replica, tree, loops, () -> etcdPort);
     this.releasePages =

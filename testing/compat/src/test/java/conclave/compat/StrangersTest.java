@@ -69,6 +69,19 @@ final class StrangersTest {
   }
 
   @Test
+  void anotherHostSeesNoNamesOfKeysWhosePortIsOnLoopback() throws Exception {
+    startStandalone("etcdClientPort=2379");
+    other.onServer("etcdctl", "--endpoints=127.0.0.1:2379", "put", "/local/a", "v").run().orFail();
+    String sizes = COMMANDS + "sizes?prefix=/";
+
+    assertThat(other.onServer("curl", "-fs", sizes).run().orFail()).contains("/local");
+    assertThat(status(sizes)).isEqualTo(401);
+    assertThat(other.command("curl", "-fs", COMMANDS + "activity").run().orFail())
+        .doesNotContain("/local");
+    assertThat(status(COMMANDS + "diagnostics")).isEqualTo(200);
+  }
+
+  @Test
   void theAdminServerFollowsTheClientPortToLoopback() throws Exception {
     startStandalone("clientPortAddress=127.0.0.1");
     assertThat(other.reaches(8080)).isFalse();

@@ -6,6 +6,7 @@ import static conclave.cli.SubtreeTools.SUPER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.cli.common.Captured;
+import conclave.harness.FreePorts;
 import conclave.harness.Http;
 import conclave.protocol.Acl;
 import conclave.protocol.Id;
@@ -107,6 +108,31 @@ class PrivateTopZnodesTest {
     run("barrier --members=1 /barriers/a true");
 
     assertPrivate("/locks", "/elections", "/barriers");
+  }
+
+  @Test
+  @Tag("full")
+  void failoverClosesTheTopZnode(@TempDir Path dir) throws Exception {
+    String yaml =
+        """
+        ensemble: %s
+        parent: /failover/toy
+        nodes:
+          one: {address: "one:1", controller: "127.0.0.1:%d"}
+          two: {address: "two:1", controller: "127.0.0.1:%d"}
+        health: {command: "true"}
+        hooks: {becomeActive: {command: "true"}, becomeStandby: {command: "true"}}
+        fencing: [{graceful: {timeout: 3s}}]
+        """
+            .formatted(tools.server.connectString(), FreePorts.next(), FreePorts.next());
+    String file = Files.writeString(dir.resolve("toy.yaml"), yaml).toString();
+
+    Main.execute("failover", "pause", "--auth=digest:" + SUPER, file);
+
+    assertThat(tools.client.blocking().getChildren("/failover/toy"))
+        .as(captured.err())
+        .isNotEmpty();
+    assertPrivate("/failover");
   }
 
   @Test

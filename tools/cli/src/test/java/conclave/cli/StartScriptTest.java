@@ -543,7 +543,7 @@ class StartScriptTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"'', false", OtherHost.SERVER_ADDRESS + ", true"})
+  @CsvSource({"'', false", "127.0.0.1, false", OtherHost.SERVER_ADDRESS + ", true"})
   void anotherHostReachesJmxOnlyIfItHasAHostName(String hostName, boolean isReached)
       throws Exception {
     assumeTrue(OtherHost.isAvailable(), "needs root");

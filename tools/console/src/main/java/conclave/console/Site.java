@@ -98,7 +98,7 @@ final class Site implements AutoCloseable {
     new SessionApi(visitors, claims).addTo(router);
     claims.addTo(router);
     new RecipeApi(visitors).addTo(router);
-    new CoordinationApi(visitors, new EphemeralPaths(atClientPorts)).addTo(router);
+    new CoordinationApi(visitors, new EphemeralPaths(overseers, atClientPorts)).addTo(router);
     new KeyApi(gateway).addTo(router);
     new PrefixApi(gateway).addTo(router);
     new LeaseApi(gateway).addTo(router);

@@ -12,8 +12,13 @@ import conclave.client.TlsOptions;
 import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;
 import conclave.console.web.JsonEndpoint;
+import conclave.console.web.Replies;
 import conclave.harness.Certificates;
+import conclave.harness.RawClient;
+import conclave.protocol.Acl;
 import conclave.protocol.HostPort;
+import conclave.protocol.OpCode;
+import conclave.protocol.Request;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -168,6 +173,20 @@ class SecuredServerTest {
     Api root = api.as(Fixture.SUPER);
     root.get("clients").ok();
     assertThat(root.get("history/app").ok().text()).contains("secret");
+  }
+
+  @Test
+  void theSuperUserSeesTheEphemeralsBelowAClosedZnode() throws Exception {
+    try (Fixture plain = new Fixture("protect.snapshots=true");
+        RawClient owner = RawClient.connect(plain.server.port())) {
+      Api root = plain.api.as(Fixture.SUPER);
+      plain.api.as("app:a").post("znodes/app?acl=auth::cdrwa", "").ok();
+      owner.auth("digest", "app:a");
+      owner.ok(new Request.Create(OpCode.CREATE, "/app/hidden", null, Acl.OPEN, 1, 0));
+
+      assertThat(root.get("client?session=" + Replies.hex(owner.sessionId())).ok().text())
+          .contains("/app/hidden");
+    }
   }
 
   @Test

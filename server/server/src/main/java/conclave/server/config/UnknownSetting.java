@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record UnknownSetting(@Nullable String place, String name, @Nullable String meant) {
   private static final Pattern PROTECTION =
-      Pattern.compile("(?i)(CONCLAVE_|zookeeper\\.)?protect[._].*");
+      Pattern.compile("(?i)(CONCLAVE_|zookeeper\\.)?protect([._].*)?");
 
   /** Whether it was meant to close something, which would silently stay open. */
   boolean isProtection() {

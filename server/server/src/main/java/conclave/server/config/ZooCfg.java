@@ -579,6 +579,12 @@ public final class ZooCfg {
   }
 
   private void checkAllowedHosts() {
+    if (!options.get(Settings.HTTP_ALLOWED_HOSTS).stream()
+        .allMatch(host -> host.matches("[\\w.-]+"))) {
+      options
+          .text(Settings.HTTP_ALLOWED_HOSTS)
+          .refuse("use host names without a scheme or a port, separated by commas");
+    }
     for (String host : options.get(Settings.QUORUM_ALLOWED_HOSTS)) {
       if (!IpRange.isValid(host) && !host.matches("\\*|[\\w.-]+")) {
         options

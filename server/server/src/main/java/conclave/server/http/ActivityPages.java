@@ -92,14 +92,15 @@ public final class ActivityPages implements AutoCloseable {
     if (refusal != null) {
       return refusal;
     }
-    Viewer viewer = access.viewer(request);
+    Viewer viewer = access.viewerOfNames(request);
     boolean isAllowed =
         switch (name) {
           case "events" -> true;
           case "certificates" -> access.isAdministrator(request);
           case "sizes" ->
               viewer.sees(request.parameters().containsKey("prefix") ? Api.KEYS : Api.ZNODES);
-          case "diagnostics", SECURITY -> viewer.apis().size() == Api.values().length;
+          case "diagnostics", SECURITY ->
+              access.viewer(request).apis().size() == Api.values().length;
           default -> !viewer.apis().isEmpty();
         };
     if (!isAllowed) {

@@ -4,6 +4,7 @@ import conclave.etcd.auth.RootLogin;
 import conclave.http.Page;
 import conclave.http.RequestHead;
 import conclave.keyspace.Auth;
+import conclave.keyspace.Keyspace;
 import conclave.protocol.Id;
 import conclave.server.activity.Api;
 import conclave.server.admin.AuditLog;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which clients may run the AdminServer's commands, and writes their audit lines.
  *
  * @param skipAcl {@code skipACL}: no ACL hides a name
+ * @param areKeysLocal whether no port for etcd's clients admits other hosts
  * @param audit null if changes aren't logged
  */
 public record AdminAccess(
@@ -33,6 +35,7 @@ public record AdminAccess(
     Identities identities,
     Protection protection,
     boolean skipAcl,
+    boolean areKeysLocal,
     @Nullable AuditLog audit) {
   private static final Pattern DIGEST = Pattern.compile("(?i:digest) +([^:]+):(.*)");
   private static final int MOST_PASSWORDS = 4;
@@ -76,7 +79,7 @@ public record AdminAccess(
     return AdminSite.answer(provenIds(request) == null || isAnonymous ? 401 : 403, command, why);
   }
 
-  /** The answer to a client whose {@link #viewer} doesn't see what a command lists. */
+  /** The answer to a client whose {@link #viewer} doesn't see the lists of activity. */
   Page refusalOfList(String command, RequestHead request) {
     return refused(
         command,
@@ -146,6 +149,20 @@ public record AdminAccess(
     boolean isAnonymous = request.parameters().containsKey("anonymous") && !isForVisitor(request);
     List<Id> reader = isAnonymous ? List.of() : seesAllZnodes(ids) ? null : ids;
     return new Viewer(apis, skipAcl ? null : reader, tree, identities.schemes());
+  }
+
+  /** Like {@link #viewer}, without the keys for a host that couldn't reach their port. */
+  Viewer viewerOfNames(RequestHead request) {
+    Viewer viewer = viewer(request);
+    List<Id> ids = Objects.requireNonNullElse(provenIds(request), connectionIds(request));
+    Keyspace keys = tree.keyspace();
+    boolean hidesKeys =
+        areKeysLocal
+            && keys.revision() > Keyspace.EMPTY.revision()
+            && !keys.auth().isEnabled()
+            && !request.isFromThisHost()
+            && !seesAllZnodes(ids);
+    return hidesKeys ? viewer.without(Api.KEYS) : viewer;
   }
 
   /** Checks only the first few headers, because each takes a hash of the password. */

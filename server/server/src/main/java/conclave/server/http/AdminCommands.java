@@ -9,7 +9,6 @@ import conclave.protocol.HostPort;
 import conclave.protocol.Paths;
 import conclave.protocol.Zxid;
 import conclave.replica.admission.TenantUsage;
-import conclave.server.activity.Api;
 import conclave.server.admin.ConnectionView;
 import conclave.server.admin.Counter;
 import conclave.server.admin.FourLetterWords;
@@ -53,8 +52,6 @@ public final class AdminCommands {
           "observer_connection_stat_reset",
           "set_trace_mask",
           "stat_reset");
-
-  private static final Set<String> WITH_PATHS = Set.of("dump", "watches", "watches_by_path");
 
   private final ServerView view;
   private final AdminAccess access;
@@ -115,9 +112,6 @@ public final class AdminCommands {
       exchange.respond(refusal);
     } else if (command == null) {
       exchange.respond(AdminSite.answer(200, name, "Unknown command: " + name));
-    } else if (WITH_PATHS.contains(command.name())
-        && !access.viewer(exchange.request()).sees(Api.ZNODES)) {
-      exchange.respond(access.refusalOfList(name, exchange.request()));
     } else if (command.needsServing() && !view.isServing()) {
       exchange.respond(AdminSite.answer(200, name, FourLetterWords.NOT_SERVING));
     } else {
@@ -523,7 +517,7 @@ public final class AdminCommands {
     Map<String, String> sorted = new TreeMap<>();
     System.getProperties()
         .forEach((key, value) -> sorted.put(String.valueOf(key), String.valueOf(value)));
-    sorted.forEach((key, value) -> members.put(key, Secrets.hide(key, value)));
+    sorted.forEach((key, value) -> members.put(key, Diagnostics.shownProperty(key, value)));
   }
 
   private void watchSummary(Map<String, @Nullable Object> members) {

@@ -51,6 +51,14 @@ final class Diagnostics {
         threads());
   }
 
+  /** Returns the value of a system property, unless it could be a secret. */
+  static String shownProperty(String name, String value) {
+    boolean isKnown =
+        KNOWN_FLAG.matcher("-D" + name).matches()
+            || name.matches("(zookeeper|os|user|line|path|native|stdin|stdout|stderr)\\..*");
+    return isKnown ? Secrets.hide(name, value) : "***";
+  }
+
   static String withoutSecret(String flag) {
     return KNOWN_FLAG.matcher(flag).matches()
         ? Secrets.hide("", flag)

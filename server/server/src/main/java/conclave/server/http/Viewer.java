@@ -12,6 +12,7 @@ import conclave.state.StateMachine;
 import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,14 @@ import org.jspecify.annotations.Nullable;
 record Viewer(Set<Api> apis, @Nullable List<Id> ids, SharedTree tree, AuthSchemes schemes) {
   boolean sees(Api api) {
     return apis.contains(api);
+  }
+
+  Viewer without(Api api) {
+    return new Viewer(
+        apis.stream().filter(other -> other != api).collect(Collectors.toSet()),
+        ids,
+        tree,
+        schemes);
   }
 
   /** Whether it may see the names of a znode's children. A deleted znode may have hidden them. */

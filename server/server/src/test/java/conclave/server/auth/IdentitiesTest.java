@@ -100,7 +100,10 @@ class IdentitiesTest {
             identities("DigestAuthenticationProvider.enabled=false")
                 .authenticate("digest", bytes("a:b"), NEW))
         .isNull();
-    assertThat(identities("secureClientPort=2").authenticate("x509", null, NEW)).isNull();
+    assertThat(
+            identities("secureClientPort=2", "ssl.trustStore.location=/ca.pem")
+                .authenticate("x509", null, NEW))
+        .isNull();
     assertThat(
             identities("authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider")
                 .authenticate("sasl", bytes("x"), NEW))
@@ -112,7 +115,10 @@ class IdentitiesTest {
     List<Id> tls = List.of(HERE, new Id("x509", "CN=ann"));
 
     assertThat(identities().authenticate("ip", null, NEW)).isEqualTo(NEW);
-    assertThat(identities("secureClientPort=2").authenticate("x509", null, tls)).isEqualTo(tls);
+    assertThat(
+            identities("secureClientPort=2", "ssl.trustStore.location=/ca.pem")
+                .authenticate("x509", null, tls))
+        .isEqualTo(tls);
   }
 
   @Test

@@ -88,6 +88,7 @@ class StoreFormsTest {
     ServerConfig.Tls server =
         config(
                 "ssl.keyStore.location=" + pem("server"),
+                "ssl.clientAuth=need",
                 "ssl.trustStore.location=" + wide,
                 "ssl.server.trustStore.location=" + pem("ann"))
             .clientTls();

@@ -1093,7 +1093,7 @@ class OptionTableTest {
 
   private static ServerConfig parse(Row row, String value) throws ConfigException {
     return ZooCfg.parse(
-        MINIMAL + trustFor(row) + row.also() + row.key() + "=" + value + "\n", Map.of());
+        MINIMAL + row.also() + row.key() + "=" + value + "\n" + trustFor(row), Map.of());
   }
 
   private static ServerConfig parseProperty(Row row, String value) throws ConfigException {

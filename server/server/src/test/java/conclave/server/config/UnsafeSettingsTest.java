@@ -56,6 +56,7 @@ class UnsafeSettingsTest {
     "protect.subtree, write protect.subtrees",
     "Protect.Root, write protect.root",
     "protec.root, write protect.root",
+    "protect, correct or remove it",
     "protect.everything, correct or remove it"
   })
   void anUnknownProtectionIsRefused(String key, String cure) {
@@ -79,6 +80,8 @@ class UnsafeSettingsTest {
   void anAllowedHostThatCouldNeverMatchIsRefused(String host) {
     assertThatThrownBy(() -> config("quorum.allowedHosts=zk3,::1,10.0.0.0/8," + host))
         .hasMessageContaining("use host names, addresses or ranges");
+    assertThatThrownBy(() -> config("http.allowedHosts=proxy," + host))
+        .hasMessageContaining("use host names without a scheme or a port");
   }
 
   @Test

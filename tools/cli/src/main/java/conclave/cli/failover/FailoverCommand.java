@@ -1,11 +1,15 @@
 package conclave.cli.failover;
 
 import conclave.admin.connection.Target;
+import conclave.admin.subtree.SubtreeException;
+import conclave.admin.subtree.TopZnodes;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.StandardOutput;
 import conclave.cli.common.TargetOptions;
 import conclave.cli.log.BackgroundLog;
+import conclave.client.ConclaveClient;
+import conclave.client.ConclaveException;
 import conclave.failover.CommandCheck;
 import conclave.failover.ConfigException;
 import conclave.failover.ConfigFile;
@@ -18,7 +22,9 @@ import conclave.server.host.Signals;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +110,7 @@ public final class FailoverCommand implements Callable<Integer> {
   static final int PORT = 4;
   private static final int STOPPED_AT_ONCE = 143;
   private static final long PRINT_WITHIN_MS = 1_000;
+  private static final int ANSWER_MS = 5_000;
 
   @Parameters(
       arity = "0..1",
@@ -159,7 +166,8 @@ public final class FailoverCommand implements Callable<Integer> {
         check(file, out);
         return ExitCode.DONE;
       }
-      return run(connectedBy(connection, load(file, node.isEmpty() ? null : node)), out);
+      return run(
+          withPrivateTop(connectedBy(connection, load(file, node.isEmpty() ? null : node))), out);
     } catch (ControlException e) {
       throw new CommandFailure(ExitCode.REFUSED, String.valueOf(e.getMessage()), e);
     } catch (InterruptedException e) {
@@ -208,6 +216,29 @@ public final class FailoverCommand implements Callable<Integer> {
     }
     TargetOptions.listed(target);
     return config.withClient(target.options()).withEnsemble(target.servers());
+  }
+
+  /**
+   * Creates the child of a protected root that leads to the parent, as a private znode. A
+   * controller must also start while the ensemble is down, so this tries each server only once.
+   */
+  static FailoverConfig withPrivateTop(FailoverConfig config) {
+    Target target =
+        Target.of(config.ensemble(), config.client())
+            .with(options -> options.withFirstConnectWithinMs(0).withRequestTimeoutMs(ANSWER_MS));
+    if (target.hasCredentials()) {
+      try (ConclaveClient client = target.connect().join()) {
+        TopZnodes.ensure(target, client, config.parent(), null);
+      } catch (CompletionException | ConclaveException | SubtreeException e) {
+        Throwable cause = e instanceof CompletionException ? e.getCause() : e;
+        System.err.println(
+            "Cannot check the ACL above "
+                + config.parent()
+                + ": "
+                + Objects.requireNonNull(cause).getMessage());
+      }
+    }
+    return config;
   }
 
   static FailoverConfig load(Path file, @Nullable String node) throws CommandFailure {

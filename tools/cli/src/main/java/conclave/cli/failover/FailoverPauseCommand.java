@@ -74,7 +74,8 @@ final class FailoverPauseCommand implements Callable<Integer> {
       throws CommandFailure {
     PrintStream out = StandardOutput.open(true);
     try {
-      boolean confirmed = change.make(new FailoverPause(configuration.load()), out);
+      boolean confirmed =
+          change.make(new FailoverPause(FailoverCommand.withPrivateTop(configuration.load())), out);
       out.println(done);
       return confirmed ? ExitCode.DONE : ExitCode.REFUSED;
     } catch (ControlException e) {

@@ -47,8 +47,7 @@ public record CoordinationApi(Visitors visitors, EphemeralPaths ephemerals) {
     }
     GuardedClient client = visitors.client(call);
     Problem.tolerating(client.require(call.path(), Acl.READ), Kind.NO_NODE).join();
-    Optional<List<Recipe>> listed =
-        ephemerals.list(call.memory()).map(paths -> near(call.path(), paths));
+    Optional<List<Recipe>> listed = ephemerals.list(call).map(paths -> near(call.path(), paths));
     Listable listable = new Listable(client);
     if (call.isSet("only")) {
       return only(call, client, listable, listed.orElse(List.of()));

@@ -1,5 +1,6 @@
 package conclave.console.ensemble;
 
+import conclave.admin.connection.Target;
 import conclave.admin.member.MemberClients;
 import conclave.admin.member.MemberClients.Connection;
 import conclave.admin.member.TenantLoad;
@@ -87,7 +88,7 @@ public final class ClientsApi {
 
   private Page list(Call call) {
     overseers.require(call);
-    Census census = census(call.memory());
+    Census census = census(call);
     TextMatch match = new TextMatch(call.query().text("contains", ""));
     Set<String> ids = Set.copyOf(call.exchange().request().parameters("session"));
     // A disconnected session keeps its ephemerals until it expires.
@@ -121,7 +122,7 @@ public final class ClientsApi {
   private Page read(Call call) {
     GuardedClient client = overseers.require(call);
     long id = call.query().hex("session");
-    Census census = census(call.memory());
+    Census census = census(call);
     return Replies.object(
         "session",
         census.summary(id),
@@ -146,25 +147,27 @@ public final class ClientsApi {
     return checks.stream().flatMap(check -> check.join().stream()).toList();
   }
 
-  private Census census(CallMemory memory) {
+  private Census census(Call call) {
+    Target login = overseers.withPasswords(call, members.target());
     return latest.get(
+        overseers.visitors().credentials(call),
         () -> {
           Census census = new Census();
-          members.ask(member -> ask(member, memory)).forEach(census::add);
+          members.ask(member -> ask(member, login, call.memory())).forEach(census::add);
           return census;
         });
   }
 
-  private OfMember ask(Member member, CallMemory memory) {
-    MemberClients clients = members.clientsOf(member, memory);
+  private OfMember ask(Member member, Target login, CallMemory memory) {
+    MemberClients clients = members.clientsOf(member, login, memory);
     Optional<List<Connection>> connections = clients.connections();
     return connections.isEmpty()
         ? new OfMember(member.name(), connections, Optional.empty(), Optional.empty(), List.of())
         : new OfMember(
             member.name(),
             connections,
-            members.paths(member, memory, MemberClients::ephemerals),
-            members.paths(member, memory, MemberClients::watches),
+            members.paths(member, login, memory, MemberClients::ephemerals),
+            members.paths(member, login, memory, MemberClients::watches),
             clients.tenants().stream()
                 .limit(Limits.PAGE_ITEMS)
                 .map(each -> json(member, each))

@@ -127,28 +127,31 @@ public final class Members {
   }
 
   /** Returns the means to ask a member about its clients, within the memory of a call. */
-  MemberClients clientsOf(Member member, CallMemory memory) {
-    return new MemberClients(query, member.address(), name -> command(member, name, memory));
+  MemberClients clientsOf(Member member, Target login, CallMemory memory) {
+    return new MemberClients(query, member.address(), name -> command(member, login, name, memory));
   }
 
   /**
    * Lists paths by session within a part of a call's memory. Without enough memory, the member
    * counts as silent. Blocks.
+   *
+   * @param login has the passwords for which the member shows the names below closed znodes
    */
   Optional<Map<Long, List<String>>> paths(
       Member member,
+      Target login,
       CallMemory memory,
       Function<MemberClients, Optional<Map<Long, List<String>>>> list) {
     CallMemory listing = memory.part();
     try {
-      return list.apply(clientsOf(member, listing));
+      return list.apply(clientsOf(member, login, listing));
     } catch (Problem noMemory) {
       listing.close();
       return Optional.empty();
     }
   }
 
-  private Optional<Item> command(Member member, String name, CallMemory memory) {
+  private Optional<Item> command(Member member, Target login, String name, CallMemory memory) {
     HttpEndpoint commands =
         member.adminServer(
             member.asksAdminServer() ? query.adminServer(query.ask(member.address())) : null);
@@ -157,7 +160,7 @@ public final class Members {
           ? Optional.empty()
           : Optional.of(
                   new Item(
-                      new JsonEndpoint(commands)
+                      new JsonEndpoint(login.withLogin(commands))
                           .get("/" + name, Member.TIMEOUT_MS, memory)
                           .json()
                           .members()))

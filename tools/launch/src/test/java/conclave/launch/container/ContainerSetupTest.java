@@ -138,6 +138,7 @@ class ContainerSetupTest {
             "ZOO_CFG_autopurge_purgeInterval=4",
             "ZOO_TLS_CLIENT_ENABLE=true",
             "ZOO_TLS_CLIENT_KEYSTORE_FILE=/k.jks",
+            "ZOO_TLS_CLIENT_TRUSTSTORE_FILE=/t.jks",
             "ZOO_TLS_CLIENT_KEYSTORE_PASSWORD_FILE=" + write("password", "\ufeffa\\€\nb=c\r\n"));
     assertThat(config.ensemble().servers()).containsOnlyKeys(5L, 7L, 9L);
     assertThat(config.ensemble().voters()).isEqualTo(2);
@@ -156,6 +157,7 @@ class ContainerSetupTest {
             "ZOOKEEPER_SECURE_CLIENT_PORT=2182",
             "ZOOKEEPER_SSL_OCPS=true",
             "ZOOKEEPER_SSL_KEYSTORE_LOCATION=/k.jks",
+            "ZOOKEEPER_SSL_TRUSTSTORE_LOCATION=/t.jks",
             "ZOOKEEPER_AUTH_PROVIDER_SASL=org.apache.zookeeper.server.auth.SASLAuthenticationProvider");
     assertThat(config.ports().client()).isNull();
     assertThat(config.clientTls().ocsp()).isTrue();

@@ -67,7 +67,7 @@ function gaps(servers) {
     notice(
       "warning",
       `No complete answer from ${servers.join(", ")}`,
-      "If the server is up, enable its AdminServer, or add cons, dump and wchc to 4lw.commands.whitelist.",
+      "If the server is up, enable its AdminServer. The words cons, dump and wchc work too, but ignore ACLs.",
     )
   );
 }
