@@ -51,7 +51,7 @@
   <!-- Every version of the project is pinned here and nowhere else. -->
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- When you publish the libraries, set the address of their sources: -Dproject.repository=https://... -->
     <project.repository>file:.</project.repository>
     <!-- When you publish the Debian package, set the address that its users write to. -->
@@ -65,8 +65,8 @@
     <dist.directory>${maven.multiModuleProjectDirectory}/target/dist</dist.directory>
     <!-- The phase of the steps that only published jars need: shading, licence files, module descriptors. -->
     <publishing.phase>package</publishing.phase>
-    <!-- Tasks of CompletableFuture wait for each other in tests. On two cores, JDK 25 gives them too few threads by default. -->
-    <test.jvm.args>-XX:+UseSerialGC -Xmx1g -XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions -Dfile.encoding=UTF-8 "-Djdk.net.hosts.file=${maven.multiModuleProjectDirectory}/.mvn/test-hosts" -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 ${test.jit}</test.jvm.args>
+    <!-- Tasks of CompletableFuture wait for each other in tests. On two cores, the JDK gives them too few threads by default. -->
+    <test.jvm.args>-XX:+UseSerialGC -Xmx1g -XX:MetaspaceSize=128m -XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow "-Djdk.net.hosts.file=${maven.multiModuleProjectDirectory}/.mvn/test-hosts" -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 ${test.jit}</test.jvm.args>
     <!-- Most test JVMs end before the optimizing compiler pays off. Modules with CPU-bound tests enable it. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <!-- The directory of class data archives for the JVMs that tests start; none at the fast level. -->
@@ -79,32 +79,31 @@
     <libraries.javadoc.skip>true</libraries.javadoc.skip>
     <!-- The number of JVMs for the tests of a module. More than one where tests wait for processes or timeouts. -->
     <test.forks>1</test.forks>
-    <!-- What "all" means on JDK 17 less "processing", "serial" and "try", by name: so a newer JDK's new warnings don't break the build. -->
-    <javac.lint>auxiliaryclass,cast,deprecation,dep-ann,divzero,empty,exports,fallthrough,finally,module,opens,options,overloads,overrides,path,preview,rawtypes,removal,requires-automatic,requires-transitive-automatic,static,strictfp,synchronization,text-blocks,unchecked,varargs</javac.lint>
+    <!-- What "all" means on JDK 25 less "processing", "serial", "this-escape" and "try", by name: so a newer JDK's new warnings don't break the build. -->
+    <javac.lint>auxiliaryclass,cast,dangling-doc-comments,deprecation,dep-ann,divzero,empty,exports,fallthrough,finally,identity,incubating,lossy-conversions,module,opens,options,output-file-clash,overloads,overrides,path,preview,rawtypes,removal,requires-automatic,requires-transitive-automatic,restricted,static,strictfp,text-blocks,unchecked,varargs</javac.lint>
     <!-- Error Prone's errors and selected warnings fail the build. All other checks are off. -->
     <errorprone.checks>-XepExcludedPaths:.*/generated-sources/.* -XepDisableAllWarnings -XepDisableWarningsInGeneratedCode -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:MissingOverride:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FallThrough:ERROR -Xep:ReferenceEquality:ERROR -Xep:DefaultCharset:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:IntLongMath:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:DoubleCheckedLocking:ERROR -Xep:WaitNotInLoop:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:Finally:ERROR -Xep:EqualsGetClass:ERROR -Xep:BigDecimalEquals:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:ModifiedButNotUsed:ERROR -Xep:InputStreamSlowMultibyteRead:ERROR -Xep:EmptyCatch:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR</errorprone.checks>
     <!-- Every package says @NullMarked in its package-info; then null goes only where @Nullable lets it. -->
     <nullaway.checks>-Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -Xep:RequireExplicitNullMarking:ERROR</nullaway.checks>
 
     <bouncycastle.version>1.87</bouncycastle.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <!-- What the client brings into other projects. From 4.2.20, Netty needs a native method that the epoll library of ZooKeeper's client lacks; SamplesTest checks that. -->
     <netty.client.version>4.2.19.Final</netty.client.version>
-    <spring-security.version>7.2.0</spring-security.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <jackson.version>2.23.0</jackson.version>
-    <grpc.version>1.85.1</grpc.version>
-    <jetcd.version>0.8.6</jetcd.version>
+    <spring-security.version>7.2.1</spring-security.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <jackson.version>2.23.1</jackson.version>
+    <grpc.version>1.86.0</grpc.version>
+    <jetcd.version>0.8.7</jetcd.version>
     <jctools.version>4.0.7</jctools.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <picocli.version>4.7.7</picocli.version>
-    <jna.version>5.18.1</jna.version>
-    <jline.version>4.6.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <snappy.version>1.1.10.12</snappy.version>
+    <snappy.version>1.1.10.13</snappy.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <msal.version>1.26.1</msal.version>
     <tink.version>1.24.0</tink.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -114,14 +113,14 @@
     <htm.version>3.1.1</htm.version>
     <uplot.version>1.6.30</uplot.version>
     <ace.version>1.23.4</ace.version>
-    <selenium.version>4.53.0</selenium.version>
-    <axe.version>4.11.1</axe.version>
-    <junit.version>5.13.4</junit.version>
+    <selenium.version>4.55.0</selenium.version>
+    <axe.version>4.14.1</axe.version>
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <jqwik.version>1.9.3</jqwik.version>
+    <jqwik.version>1.10.1</jqwik.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.4.1</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
     <jmh.version>1.37</jmh.version>
     <bc-fips.version>2.1.3</bc-fips.version>
     <bctls-fips.version>2.1.25</bctls-fips.version>
@@ -133,15 +132,15 @@
     <zookeeper.36.version>3.6.4</zookeeper.36.version>
     <curator.version>5.9.0</curator.version>
     <!-- For the lint of the examples, whose own poms repeat the versions. -->
-    <hadoop.version>3.4.2</hadoop.version>
-    <dubbo.version>3.3.6</dubbo.version>
+    <hadoop.version>3.5.0</hadoop.version>
+    <dubbo.version>3.3.8</dubbo.version>
     <!-- What Apache's 3.9.6 distribution puts on its server's class path: the benchmark's peer runs on exactly that. -->
     <apache.netty.version>4.1.137.Final</apache.netty.version>
     <apache.slf4j.version>2.0.13</apache.slf4j.version>
     <apache.logback.version>1.3.15</apache.logback.version>
     <apache.commonscli.version>1.5.0</apache.commonscli.version>
     <apache.jetty.version>9.4.58.v20250814</apache.jetty.version>
-    <kerby.version>2.0.3</kerby.version>
+    <kerby.version>2.1.2</kerby.version>
     <apache.jackson.version>2.22.2</apache.jackson.version>
     <!-- The newest that was published. -->
     <apache.prometheus.version>3.9.4</apache.prometheus.version>
@@ -150,30 +149,30 @@
     <apache.commons-io.version>2.17.0</apache.commons-io.version>
     <apache.audience.version>0.12.0</apache.audience.version>
 
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.12.15</nullaway.version>
-    <googlejavaformat.version>1.28.0</googlejavaformat.version>
-    <compiler-plugin.version>3.14.1</compiler-plugin.version>
-    <surefire.version>3.5.4</surefire.version>
-    <jacoco.version>0.8.13</jacoco.version>
-    <pitest.version>1.20.0</pitest.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <googlejavaformat.version>2.0.0</googlejavaformat.version>
+    <compiler-plugin.version>3.16.0</compiler-plugin.version>
+    <surefire.version>3.7.0</surefire.version>
+    <jacoco.version>0.8.16</jacoco.version>
+    <pitest.version>1.30.2</pitest.version>
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
-    <spotless.version>2.46.1</spotless.version>
-    <enforcer.version>3.6.2</enforcer.version>
-    <git-commit-id-plugin.version>9.2.0</git-commit-id-plugin.version>
-    <jar-plugin.version>3.4.2</jar-plugin.version>
-    <resources-plugin.version>3.3.1</resources-plugin.version>
+    <spotless.version>3.12.0</spotless.version>
+    <enforcer.version>3.8.0</enforcer.version>
+    <git-commit-id-plugin.version>10.1.1</git-commit-id-plugin.version>
+    <jar-plugin.version>3.5.1</jar-plugin.version>
+    <resources-plugin.version>3.5.0</resources-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
-    <install-plugin.version>3.1.4</install-plugin.version>
-    <dependency-plugin.version>3.9.0</dependency-plugin.version>
+    <install-plugin.version>3.2.0</install-plugin.version>
+    <dependency-plugin.version>3.11.0</dependency-plugin.version>
     <moditect.version>1.3.0.Final</moditect.version>
-    <source-plugin.version>3.4.0</source-plugin.version>
+    <source-plugin.version>3.5.0</source-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
-    <exec-plugin.version>3.6.4</exec-plugin.version>
+    <exec-plugin.version>3.8.1</exec-plugin.version>
     <assembly-plugin.version>3.8.0</assembly-plugin.version>
     <jdeb.version>1.15</jdeb.version>
-    <shade-plugin.version>3.6.1</shade-plugin.version>
-    <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
+    <shade-plugin.version>3.6.2</shade-plugin.version>
+    <protobuf-plugin.version>5.1.14</protobuf-plugin.version>
   </properties>
 
   <dependencyManagement>
@@ -203,7 +202,6 @@
       <dependency><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>${jctools.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
-      <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><version>${jna.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>org.jline</groupId><artifactId>jline-terminal</artifactId><version>${jline.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
@@ -351,7 +349,7 @@
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>${protobuf-plugin.version}</version>
-          <configuration><protocVersion>${protobuf.version}</protocVersion></configuration>
+          <configuration><protoc>${protobuf.version}</protoc></configuration>
         </plugin>
         <!-- Puts a module descriptor into the jars that other projects use. Compiled with the sources, it would put the tests on the module path, too. -->
         <plugin>
@@ -465,8 +463,8 @@
               <goals><goal>enforce</goal></goals>
               <configuration>
                 <rules>
-                  <requireJavaVersion><version>[17,)</version><message>Conclave is built with a JDK 17 or newer; set JAVA_HOME to one.</message></requireJavaVersion>
-                  <requireMavenVersion><version>[3.8,)</version><message>Conclave is built with Maven 3.8 or newer.</message></requireMavenVersion>
+                  <requireJavaVersion><version>[25,)</version><message>Conclave is built with a JDK 25 or newer; set JAVA_HOME to one.</message></requireJavaVersion>
+                  <requireMavenVersion><version>[3.10,)</version><message>Conclave is built with Maven 3.10 or newer.</message></requireMavenVersion>
                   <banDuplicatePomDependencyVersions/>
                   <requirePluginVersions><unCheckedPluginList>org.apache.maven.plugins:maven-site-plugin,org.apache.maven.plugins:maven-deploy-plugin</unCheckedPluginList></requirePluginVersions>
                   <bannedDependencies>

@@ -6,7 +6,7 @@
   <version>1</version>
   <properties>
     <conclave.version>0.8.0-SNAPSHOT</conclave.version>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- The folder of src that is built: main, etcd, hdfs or dubbo. -->
     <part>main</part>
@@ -63,10 +63,10 @@
       <resource><directory>src/${part}/resources</directory></resource>
     </resources>
     <plugins>
-      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
+      <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <executions>
           <execution>
             <id>default-compile</id>
@@ -79,11 +79,11 @@
           </execution>
         </executions>
       </plugin>
-      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version></plugin>
-      <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
+      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version></plugin>
+      <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.1</version></plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <phase>package</phase>
@@ -103,12 +103,12 @@
       <id>etcd</id>
       <activation><property><name>part</name><value>etcd</value></property></activation>
       <!-- jetcd needs Netty 4.2. -->
-      <properties><netty.version>4.2.21.Final</netty.version></properties>
+      <properties><netty.version>4.2.22.Final</netty.version></properties>
       <dependencies>
         <dependency>
           <groupId>io.etcd</groupId>
           <artifactId>jetcd-core</artifactId>
-          <version>0.8.6</version>
+          <version>0.8.7</version>
         </dependency>
       </dependencies>
     </profile>
@@ -119,17 +119,17 @@
         <dependency>
           <groupId>org.apache.hadoop</groupId>
           <artifactId>hadoop-common</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.0</version>
         </dependency>
         <dependency>
           <groupId>org.apache.hadoop</groupId>
           <artifactId>hadoop-hdfs</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.0</version>
         </dependency>
         <dependency>
           <groupId>org.apache.hadoop</groupId>
           <artifactId>hadoop-hdfs-client</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.0</version>
         </dependency>
       </dependencies>
     </profile>
@@ -140,7 +140,7 @@
         <dependency>
           <groupId>org.apache.dubbo</groupId>
           <artifactId>dubbo</artifactId>
-          <version>3.3.6</version>
+          <version>3.3.8</version>
         </dependency>
         <dependency>
           <groupId>org.apache.curator</groupId>

@@ -76,7 +76,7 @@ add_archive_flags() {
   ((heap_mb < 32768)) && ! [[ $asked =~ $unarchived ]] || return 0
   # With these flags, the JVM would ignore an AOT cache and start without any archive.
   unlinked=' --|-javaagent|-agentlib|-Xbootclasspath|com[.]sun[.]management|FlightRecord|Compressed'
-  if ((java_major >= 25)) && ! [[ "$asked ${flags[*]:-}" =~ $unlinked ]]; then
+  if ! [[ "$asked ${flags[*]:-}" =~ $unlinked ]]; then
     find_archive aot
     [ ! -s "$archive" ] || defaults+=("-XX:AOTCache=$archive" "${aot_flags[@]}" -Xlog:aot=off -Xlog:cds=off)
   else

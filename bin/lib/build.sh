@@ -37,9 +37,9 @@ build_locked() {
   local new=$home/target/dist.new log=$home/target/dist-build.log line name
   local modules=tools/cli,!testing/harness
   command -v mvn >/dev/null || die "Conclave has to be built first, and Maven is not on the PATH." \
-    "Install it (Debian: apt-get install maven) and try again."
+    "Install Maven 3.10 or newer, and try again."
   [ -x "$java_home/bin/javac" ] || die "Conclave has to be built first, and $java_home has no compiler." \
-    "Install a JDK 17 or newer (Debian: apt-get install openjdk-17-jdk-headless), or set JAVA_HOME to one."
+    "Install a JDK 25 or newer (Debian 13: apt-get install openjdk-25-jdk-headless), or set JAVA_HOME to one."
   if [ "$command" = bench ]; then
     echo "Building Conclave with its benchmarks." >&2
   elif [ -e "$dist/built" ]; then

@@ -79,7 +79,7 @@ by_default() {
   fi
 }
 
-# Netty, Snappy and JNA would unpack their native libraries into the temporary folder, which may be read-only or
+# Netty and Snappy would unpack their native libraries into the temporary folder, which may be read-only or
 # mounted with noexec. The unpacked ones need glibc.
 add_native_flags() {
   local native=$dist/lib/native
@@ -87,12 +87,6 @@ add_native_flags() {
   # The JVM appends this to its own directories, whereas java.library.path would replace the system's.
   defaults+=("-Dsun.boot.library.path=$native/META-INF/native")
   by_default "-Dorg.xerial.snappy.lib.path=$native/org/xerial/snappy/native/Linux/$HOSTTYPE"
-  local jna=$native/com/sun/jna/linux-${HOSTTYPE/_/-}
-  if [ -d "$jna" ]; then
-    by_default "-Djna.boot.library.path=$jna"
-    # Otherwise JNA creates a folder in ~/.cache.
-    by_default -Djna.nounpack=true
-  fi
 }
 
 # By default, Netty loads the flight recorder's classes, searches all network interfaces for an address to use in the
@@ -106,14 +100,10 @@ add_common_flags() {
   by_default -Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider
   by_default -Dslf4j.internal.verbosity=WARN
   add_native_flags
-  if [ "$java_major" -ge 24 ]; then
-    # Netty uses native code and Unsafe; without these flags, newer JVMs warn about both.
-    by_default --enable-native-access=ALL-UNNAMED
-    by_default --sun-misc-unsafe-memory-access=allow
-  fi
-  if [ "$java_major" -ge 25 ]; then
-    by_default -XX:+UseCompactObjectHeaders UseCompressedClassPointers
-  fi
+  # Netty uses native code and Unsafe; without these flags, the JVM warns about both.
+  by_default --enable-native-access=ALL-UNNAMED
+  by_default --sun-misc-unsafe-memory-access=allow
+  by_default -XX:+UseCompactObjectHeaders UseCompressedClassPointers
 }
 
 # Configures JMX with the variables of ZooKeeper's zkServer.sh. Without a port, no flag is necessary: tools
@@ -167,12 +157,8 @@ add_server_flags() {
   # While all threads are stopped, the JVM writes its own log, and counters to a mapped file in /tmp. Both can block.
   by_default -Xlog:async
   by_default -XX:+PerfDisableSharedMem UsePerfData
-  # Java 17 would wake a thread every 50 ms to update those counters. Java 25 has no such thread, and warns of the flag.
-  ((java_major >= 25)) || by_default -XX:PerfDataSamplingInterval=10000 '[+]UsePerfData|-PerfDisableSharedMem'
   choose_compilers
-  # Returns unused memory of the JIT compilers to the system, about 20 MB. The flag is experimental in Java 17.0.9 to
-  # 17.0.11 and 21.0.1 to 21.0.3, which don't start unless such flags are unlocked first.
-  defaults+=(-XX:+UnlockExperimentalVMOptions)
+  # Returns unused memory of the JIT compilers to the system, about 20 MB.
   by_default -XX:TrimNativeHeapInterval=10000
   # With huge pages, a large tree loads a quarter faster. The JVM warns at each start if the system doesn't support
   # them. ZGC has further requirements, which this file doesn't show. A small container has no memory to spare.

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Finds a JVM of Java 17 or newer.
+# Finds a JVM of Java 25 or newer.
 
 # Sets `major` to the major version of the JVM in $1 according to its file "release", or to 0 if there is none.
 read_major() {
@@ -48,16 +48,16 @@ find_java() {
   # Environment files for ZooKeeper often set JAVA_HOME to an older Java.
   if [ -n "${JAVA_HOME:-}" ] && [ "$JAVA_HOME" != "$java_home_before" ]; then
     read_major "$JAVA_HOME"
-    if [ "$major" -lt 17 ] && ask_major "$JAVA_HOME" && [ "$major" -lt 17 ]; then
-      echo "Ignoring JAVA_HOME=$JAVA_HOME from ${environment_files[*]:-$ZOOCFGDIR}: Conclave needs Java 17 or newer." >&2
+    if [ "$major" -lt 25 ] && ask_major "$JAVA_HOME" && [ "$major" -lt 25 ]; then
+      echo "Ignoring JAVA_HOME=$JAVA_HOME from ${environment_files[*]:-$ZOOCFGDIR}: Conclave needs Java 25 or newer." >&2
       JAVA_HOME=$java_home_before
     fi
   fi
   if [ -n "${JAVA_HOME:-}" ]; then
-    [ -x "$JAVA_HOME/bin/java" ] || die "JAVA_HOME is $JAVA_HOME, which has no bin/java. Set it to a JDK 17 or newer, or unset it."
+    [ -x "$JAVA_HOME/bin/java" ] || die "JAVA_HOME is $JAVA_HOME, which has no bin/java. Set it to a JDK 25 or newer, or unset it."
     read_major "$JAVA_HOME"
     [ "$major" -ne 0 ] || ask_major "$JAVA_HOME"
-    [ "$major" -ge 17 ] || die "JAVA_HOME is $JAVA_HOME, which is Java $major. Set it to a JDK 17 or newer, or unset it."
+    [ "$major" -ge 25 ] || die "JAVA_HOME is $JAVA_HOME, which is Java $major. Set it to a JDK 25 or newer, or unset it."
     java_home=$JAVA_HOME
     java_major=$major
     return
@@ -81,11 +81,11 @@ find_java() {
       java_home=$candidate
     fi
   done
-  if [ "$best" -lt 17 ] && [ -n "$on_path" ]; then
+  if [ "$best" -lt 25 ] && [ -n "$on_path" ]; then
     ask_java_on_path
     best=$major
   fi
-  [ "$best" -ge 17 ] || die "No Java 17 or newer found on PATH, in /usr/lib/jvm or /opt." \
-    "Install one (Debian: apt-get install openjdk-17-jdk-headless), or set JAVA_HOME."
+  [ "$best" -ge 25 ] || die "No Java 25 or newer found on PATH, in /usr/lib/jvm or /opt." \
+    "Install one (Debian 13: apt-get install openjdk-25-jdk-headless), or set JAVA_HOME."
   java_major=$best
 }

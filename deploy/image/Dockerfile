@@ -4,8 +4,11 @@
 FROM debian:13-slim AS build
 RUN apt-get update \
  && mkdir -p /usr/share/man/man1 \
- && apt-get install -y --no-install-recommends openjdk-25-jdk-headless maven binutils busybox \
+ && apt-get install -y --no-install-recommends openjdk-25-jdk-headless binutils busybox \
     ca-certificates curl netcat-openbsd tini
+# Debian's Maven is too old.
+COPY --from=maven:3.10 /usr/share/maven /opt/maven
+ENV PATH=/opt/maven/bin:$PATH
 WORKDIR /src
 COPY . .
 RUN --mount=type=cache,target=/root/.m2 mvn -B -ntp -DskipTests -pl deploy/packaging -am package

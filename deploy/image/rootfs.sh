@@ -17,7 +17,7 @@ fi
 [ "$EUID" -eq 0 ] || exec unshare --map-root-user bash "$0" "${arguments[@]}"
 # Without JAVA_HOME, the newest long-term JDK of this machine.
 if [ -z "${JAVA_HOME:-}" ]; then
-  for major in 17 21 25 29; do
+  for major in 25 29; do
     for release in /usr/lib/jvm/*/release; do
       if [ -x "${release%/*}/bin/jlink" ] && grep -q "^JAVA_VERSION=\"${major}[.\"]" "$release"; then
         JAVA_HOME=${release%/*}
@@ -28,7 +28,7 @@ fi
 PATH=${JAVA_HOME:+$JAVA_HOME/bin:}$PATH:/usr/sbin
 for program in jlink objcopy busybox curl nc.openbsd tini dpkg-query chroot ${is_for_etcd:+etcdctl}; do
   if ! command -v "$program" >/dev/null; then
-    echo "$program is missing: apt-get install default-jdk-headless binutils busybox curl netcat-openbsd tini" \
+    echo "$program is missing: apt-get install openjdk-25-jdk-headless binutils busybox curl netcat-openbsd tini" \
       ${is_for_etcd:+etcd-client} >&2
     exit 2
   fi
@@ -155,7 +155,7 @@ add_class_archives() {
   head -c 1M /dev/urandom | tee "$root/dev/random" >"$root/dev/urandom"
   inside /opt/java/bin/java -XX:+IgnoreUnrecognizedVMOptions -XX:+UseCompactObjectHeaders -Xshare:dump -Xmx128m >/dev/null
   inside /opt/conclave/bin/conclave --version
-  # From Java 25, a server with an agent or with JMX has another kind of archive.
+  # A server with an agent or with JMX has another kind of archive.
   inside /usr/bin/env JVMFLAGS=--add-opens=java.base/java.lang=ALL-UNNAMED /opt/conclave/bin/conclave --version >/dev/null
   if [ -z "$(find "$root/opt/conclave/archive" -name '*.jsa.checked')" ] ||
     [ -n "$(find "$root/opt/conclave/archive" -name '*.log')" ]; then

@@ -23,7 +23,7 @@
   <build>
     <plugins>
       <!-- So that "mvn spotless:apply" finds it in every module. There is nothing to format here. -->
-      <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>2.46.1</version></plugin>
+      <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId><version>3.12.0</version></plugin>
     </plugins>
   </build>
 </project>

@@ -26,7 +26,6 @@
     <dependency><groupId>conclave</groupId><artifactId>conclave-console</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-launch</artifactId></dependency>
     <dependency><groupId>conclave</groupId><artifactId>conclave-simulator</artifactId></dependency>
-    <dependency><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline-terminal</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
@@ -111,8 +110,8 @@
                 <goals><goal>unpack-dependencies</goal></goals>
                 <configuration>
                   <outputDirectory>${dist.directory}/lib/native</outputDirectory>
-                  <includeArtifactIds>netty-transport-native-epoll,snappy-java,jna</includeArtifactIds>
-                  <includes>META-INF/native/*.so,**/Linux/x86_64/*.so,**/Linux/aarch64/*.so,**/linux-x86-64/*.so,**/linux-aarch64/*.so</includes>
+                  <includeArtifactIds>netty-transport-native-epoll,snappy-java</includeArtifactIds>
+                  <includes>META-INF/native/*.so,**/Linux/x86_64/*.so,**/Linux/aarch64/*.so</includes>
                   <overWriteReleases>true</overWriteReleases>
                 </configuration>
               </execution>

@@ -99,7 +99,6 @@
       <includes>
         <include>io.netty:netty-transport-native-epoll</include>
         <include>org.xerial.snappy:snappy-java</include>
-        <include>net.java.dev.jna:jna</include>
       </includes>
       <unpack>true</unpack>
       <unpackOptions>
@@ -107,8 +106,6 @@
           <include>META-INF/native/*.so</include>
           <include>**/Linux/x86_64/*.so</include>
           <include>**/Linux/aarch64/*.so</include>
-          <include>**/linux-x86-64/*.so</include>
-          <include>**/linux-aarch64/*.so</include>
         </includes>
       </unpackOptions>
     </dependencySet>

@@ -17,7 +17,7 @@ interface Loaded<T> {
 }
 
 interface Value {
-  bytes: Uint8Array;
+  bytes: Uint8Array<ArrayBuffer>;
   etag: string;
 }
 

@@ -240,6 +240,7 @@ final class SortedTree<E extends Comparable<E>> {
      * Splits in halves, or before the last element if that was just added: then elements that are
      * added in ascending order fill their nodes.
      */
+    @SuppressWarnings("ReferenceEquality")
     Node<E>[] split(E added) {
       int width = width();
       int at = last() == added ? width - 1 : width / 2;

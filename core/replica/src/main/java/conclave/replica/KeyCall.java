@@ -89,6 +89,7 @@ public sealed interface KeyCall extends ClientRequest {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public boolean takesTurns() {
       return requester != Requester.SERVER;
     }

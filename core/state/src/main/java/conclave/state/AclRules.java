@@ -103,6 +103,7 @@ public final class AclRules {
   }
 
   /** Whether a znode with this ACL belongs to the servers. */
+  @SuppressWarnings("ReferenceEquality")
   static boolean isReserved(List<Acl> acl) {
     return acl != Acl.OPEN && !acl.isEmpty() && acl.get(0).id().scheme().equals(RESERVED_SCHEME);
   }

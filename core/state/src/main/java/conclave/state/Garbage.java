@@ -42,6 +42,7 @@ final class Garbage {
   }
 
   /** The memory of a znode and its ancestors, as far as they are deleted. */
+  @SuppressWarnings("ReferenceEquality")
   long bytesOf(@Nullable Znode node) {
     long bytes = 0;
     for (Znode at = node; at != null && at.branch == ofDeleted; at = at.parent) {
@@ -51,6 +52,7 @@ final class Garbage {
   }
 
   /** The same, and that of an earlier content of the znode. */
+  @SuppressWarnings("ReferenceEquality")
   long bytesOf(Znode node, byte[] content) {
     return bytesOf(node) + (content == node.content ? 0 : Znode.bytes(content.length, false));
   }

@@ -44,10 +44,6 @@
         license="Apache-2.0" copyright="Nitsan Wakart and the JCTools contributors" source="https://github.com/JCTools/JCTools"/>
   <work name="JLine, with its native libraries" is="org.jline:*" license="BSD-3-Clause" text="jline.txt"
         copyright="The original author or authors of JLine" source="https://github.com/jline/jline3"/>
-  <work name="JNA, with its native libraries" is="net.java.dev.jna:jna" license="Apache-2.0"
-        copyright="Timothy Wall and the JNA contributors" source="https://github.com/java-native-access/jna"/>
-  <work name="libffi" in="net.java.dev.jna:jna" license="MIT"
-        copyright="1996-2022 Anthony Green, Red Hat, Inc and others" source="https://github.com/libffi/libffi"/>
   <work name="JSpecify" is="org.jspecify:jspecify" license="Apache-2.0"
         copyright="The JSpecify Authors" source="https://github.com/jspecify/jspecify"/>
   <work name="Logback" is="ch.qos.logback:*" license="EPL-2.0 OR LGPL-2.1-only"

@@ -3,8 +3,8 @@ package conclave.client;
 import java.io.InterruptedIOException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
-import java.security.PrivilegedActionException;
-import java.security.PrivilegedExceptionAction;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Callable;
 import java.util.Map;
 import java.util.regex.Pattern;
 import javax.security.auth.Subject;
@@ -157,12 +157,11 @@ final class SaslLogin {
   }
 
   /** Kerberos takes its tickets from the subject of the running thread. */
-  @SuppressWarnings("removal") // Subject.callAs, which replaces it, is not in Java 17.
-  private static <T> T as(Subject subject, PrivilegedExceptionAction<T> action)
+  private static <T> T as(Subject subject, Callable<T> action)
       throws SaslException {
     try {
-      return Subject.doAs(subject, action);
-    } catch (PrivilegedActionException e) {
+      return Subject.callAs(subject, action);
+    } catch (CompletionException e) {
       if (e.getCause() instanceof SaslException cause) {
         throw cause;
       }

@@ -447,6 +447,7 @@ final class Session {
   }
 
   /** Credentials first: the server checks permissions when it sends missed events. */
+  @SuppressWarnings("ReferenceEquality")
   private void restore(Pipeline which) {
     for (Request.Auth auth : credentials) {
       if (!waiting.contains(pending -> pending.request() == auth)) {

@@ -67,6 +67,7 @@ record ContenderQueue(String path, Kind kind, Rule rule, byte @Nullable [] data)
   }
 
   /** Returns the next step of a contender; null when it is not among the children. */
+  @SuppressWarnings("ReferenceEquality")
   @Nullable Verdict judge(String own, List<String> children) {
     if (!children.contains(own)) {
       return null;

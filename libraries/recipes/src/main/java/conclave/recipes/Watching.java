@@ -38,6 +38,7 @@ final class Watching {
   }
 
   /** Waits for the event of the last read, and no longer for that of an earlier one. */
+  @SuppressWarnings("ReferenceEquality")
   void await(Watched<?> read, Consumer<WatchEvent> happened) {
     stop();
     CompletableFuture<WatchEvent> next = read.event();

@@ -175,7 +175,8 @@ final class MachineLoop extends AbstractScheduledEventExecutor implements EventL
   // --- shutdown
 
   /** Runs the queued tasks and rejects later ones. */
-  void close() {
+  @Override
+  public void close() {
     closed = true;
     if (!turnPlanned) {
       turnPlanned = true;

@@ -19,6 +19,10 @@ public final class Jvm {
           "-XX:CompileThresholdScaling=5",
           "-XX:-UsePerfData");
 
+  /** Netty uses native code and Unsafe. {@code bin/conclave} sets these, too. */
+  private static final List<String> WITHOUT_WARNINGS =
+      List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
+
   private Jvm() {}
 
   /** The program {@code java} of this JVM. */
@@ -35,6 +39,7 @@ public final class Jvm {
   public static List<String> shortLived(String... flags) {
     List<String> command = new ArrayList<>(List.of(executable()));
     command.addAll(SHORT_LIFE);
+    command.addAll(WITHOUT_WARNINGS);
     if (hasHugePages()) {
       command.add("-XX:+UseTransparentHugePages");
     }

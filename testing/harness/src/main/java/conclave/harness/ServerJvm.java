@@ -64,14 +64,14 @@ public record ServerJvm(Path javaHome, List<String> given) {
     }
   }
 
-  /** This JVM and those in /usr/lib/jvm by their major version, from 17 on. */
+  /** This JVM and those in /usr/lib/jvm by their major version, from 25 on. */
   public static Map<Integer, Path> installed() throws IOException {
     Map<Integer, Path> homes = new TreeMap<>();
     Path directory = Path.of("/usr/lib/jvm");
     try (Stream<Path> found = Files.isDirectory(directory) ? Files.list(directory) : Stream.of()) {
       for (Path home : found.filter(each -> Files.exists(each.resolve("release"))).toList()) {
         Matcher major = MAJOR.matcher(Files.readString(home.resolve("release")));
-        if (major.find() && Integer.parseInt(major.group(1)) >= 17) {
+        if (major.find() && Integer.parseInt(major.group(1)) >= 25) {
           homes.put(Integer.parseInt(major.group(1)), home);
         }
       }

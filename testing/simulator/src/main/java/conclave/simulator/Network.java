@@ -472,6 +472,7 @@ final class Network {
         : listeners.get(to).reachable();
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void establish(int from, int to, Object port, Connected result) {
     End near = new End(from, to, null);
     End far = near.peer;

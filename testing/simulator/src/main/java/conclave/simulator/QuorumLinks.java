@@ -43,6 +43,7 @@ final class QuorumLinks {
     closing.forEach(link -> link.end(silently));
   }
 
+  @SuppressWarnings("ReferenceEquality")
   Network.@Nullable Handler accepted(Network.End end, Object port) {
     if (port == SimulatedHost.OBSERVER_MASTER_PORT && !host.hostsObservers()) {
       end.close();

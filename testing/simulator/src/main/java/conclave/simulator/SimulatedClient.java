@@ -449,6 +449,7 @@ final class SimulatedClient implements Network.Listener {
     continueAfter(call.request(), error, reply);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void continueAfter(Request request, ErrorCode error, Reply reply) {
     if (request == wanted) {
       wanted = null;
@@ -524,6 +525,7 @@ final class SimulatedClient implements Network.Listener {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void sendWanted() {
     Request request = wanted;
     ClientConnection current = connection;

@@ -684,6 +684,7 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
     quorumLinks.close(link);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   Network.@Nullable Handler accepted(Network.End end, Object port) {
     if (port == CLIENT_PORT) {
       // A member that meets no other one serves read-only clients with whatever data it has.

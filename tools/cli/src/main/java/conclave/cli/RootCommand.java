@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
       "@|bold Environment:|@",
       "  CONCLAVE_SERVER   Servers to connect to. Default: localhost:2181.",
       "  CONCLAVE_PROFILE  A file with servers, certificates and credentials.",
-      "  JAVA_HOME         Java 17 or newer. Default: the newest that is installed.",
+      "  JAVA_HOME         Java 25 or newer. Default: the newest that is installed.",
       "  JVMFLAGS          JVM options, such as -Dzookeeper.* properties.",
       "  SERVER_JVMFLAGS   The same for servers only.",
       "  ZK_SERVER_HEAP    Heap of a server in MB. Default: 25 %% of the memory. Under a",

@@ -40,7 +40,7 @@ class RecordedProcessesTest {
   @BeforeEach
   void install() throws IOException {
     Scripts.copyTo(home);
-    write("jdk/release", "JAVA_VERSION=\"17.0.1\"\n");
+    write("jdk/release", "JAVA_VERSION=\"25.0.1\"\n");
     Path java =
         write(
             "jdk/bin/java",

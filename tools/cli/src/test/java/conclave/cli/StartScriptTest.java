@@ -50,7 +50,7 @@ class StartScriptTest {
     Files.createDirectories(java.getParent());
     Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$@\"\n");
     assertThat(java.toFile().setExecutable(true)).isTrue();
-    Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
+    Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"25.0.1\"\n");
   }
 
   private Called call(Map<String, String> environment, String... arguments) throws Exception {
@@ -224,10 +224,9 @@ class StartScriptTest {
         .containsExactly("-XX:InlineSmallCode=1000");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {17, 25})
-  void theArchiveIsNotRelocated(int major) throws Exception {
-    archive(major, Map.of());
+  @Test
+  void theArchiveIsNotRelocated() throws Exception {
+    archive(Map.of());
 
     assertThat(flags(call(Map.of("CONCLAVE_ARCHIVE", "wait"), "ls")))
         .containsSubsequence("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0");
@@ -249,8 +248,7 @@ class StartScriptTest {
             .replace("BEFORE", before));
   }
 
-  private Path archive(int major, Map<String, String> environment) throws Exception {
-    Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"" + major + ".0.1\"\n");
+  private Path archive(Map<String, String> environment) throws Exception {
     rehearse(":");
     Map<String, String> all = new HashMap<>(environment);
     all.putAll(Map.of("CONCLAVE_ARCHIVE", "wait", "ZK_SERVER_HEAP", "1024"));
@@ -277,15 +275,14 @@ class StartScriptTest {
 
   @ParameterizedTest
   @CsvSource({
-    "17, JVMFLAGS, -Da=1, jsa",
-    "25, JVMFLAGS, -Da=1, aot",
-    "25, JVMFLAGS, -javaagent:exporter.jar, jsa",
-    "25, JVMFLAGS, --add-opens=java.base/java.lang=ALL-UNNAMED, jsa",
-    "25, JMXLOCALONLY, true, jsa"
+    "JVMFLAGS, -Da=1, aot",
+    "JVMFLAGS, -javaagent:exporter.jar, jsa",
+    "JVMFLAGS, --add-opens=java.base/java.lang=ALL-UNNAMED, jsa",
+    "JMXLOCALONLY, true, jsa"
   })
-  void anAotCacheIsUsedWhereTheJvmAcceptsIt(int major, String variable, String value, String kind)
+  void anAotCacheIsUsedWhereTheJvmAcceptsIt(String variable, String value, String kind)
       throws Exception {
-    assertThat(archive(major, Map.of(variable, value))).hasExtension(kind);
+    assertThat(archive(Map.of(variable, value))).hasExtension(kind);
   }
 
   @Test
@@ -358,7 +355,7 @@ class StartScriptTest {
   @ParameterizedTest
   @ValueSource(strings = {"cut", "zeros", "zeros by a power cut"})
   void aDamagedArchiveIsNotUsedAndIsReplaced(String damage) throws Exception {
-    Path archive = archive(17, Map.of());
+    Path archive = archive(Map.of());
     Path checked = Path.of(archive + ".checked");
     byte[] bytes = Files.readAllBytes(archive);
     Arrays.fill(bytes, 10, 20, (byte) 0);
@@ -390,7 +387,7 @@ class StartScriptTest {
 
   @Test
   void theServerThatCreatesTheArchiveDoesNotGetTheOperatorsSettings() throws Exception {
-    assertThat(archive(17, Map.of("CONCLAVE_DATA_DIR", "/real", "NOTIFY_SOCKET", "/real")))
+    assertThat(archive(Map.of("CONCLAVE_DATA_DIR", "/real", "NOTIFY_SOCKET", "/real")))
         .content()
         .contains("PATH=")
         .doesNotContain("/real");
@@ -427,14 +424,6 @@ class StartScriptTest {
       java.add("-version");
       Command.of(java).run().orFail();
     }
-  }
-
-  /** In Java 17.0.9 to 17.0.11, the second flag is experimental. */
-  @Test
-  void experimentalFlagsAreUnlockedFirst() throws Exception {
-    assertThat(flags(call(Map.of("JVMFLAGS", "-XX:+UnlockExperimentalVMOptions"), "server")))
-        .containsSubsequence(
-            "-XX:+UnlockExperimentalVMOptions", "-XX:TrimNativeHeapInterval=10000");
   }
 
   @Test
@@ -654,7 +643,7 @@ class StartScriptTest {
   /** The other rehearsal ends during the script's first pause. */
   @Test
   void waitAlsoWaitsForTheRehearsalOfAnotherCommand() throws Exception {
-    Path archive = archive(17, Map.of());
+    Path archive = archive(Map.of());
     Path lock = Files.createDirectory(Path.of(archive + ".lock"));
     Files.move(archive, lock.resolve("archive"));
     String finish = "#!/bin/sh\nmv '%1$s/archive' '%2$s' && rmdir '%1$s'\n";

@@ -230,9 +230,9 @@ class StoppedCommandTest {
   }
 
   @Test
-  void holderWithoutItsNativeLibraryWarnsAndFindsMarkedOrphans() throws Exception {
+  void holderWithoutNativeAccessWarnsAndFindsMarkedOrphans() throws Exception {
     List<String> guard = conclave("lock", "/fallback");
-    guard.add(1, "-Djna.noclasspath=true");
+    guard.set(guard.indexOf("--enable-native-access=ALL-UNNAMED"), "--illegal-native-access=deny");
     start(guard, "(sh worker.sh &); " + AWAIT_WORKER + "kill -9 $$");
 
     assertHeldUntilTheWorkerEnds("/fallback", 137);

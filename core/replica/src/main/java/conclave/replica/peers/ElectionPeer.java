@@ -203,6 +203,7 @@ final class ElectionPeer implements ElectionChannel.Receiver {
   }
 
   /** Probes the connection if nothing follows a vote, which TCP might repeat for many minutes. */
+  @SuppressWarnings("ReferenceEquality")
   private void expectAnswer(ElectionChannel current) {
     if (awaited == current) {
       return;
@@ -220,6 +221,7 @@ final class ElectionPeer implements ElectionChannel.Receiver {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public void heard(ElectionChannel from, Notification notification) {
     if (from != connection) {
       return;
@@ -472,6 +474,7 @@ final class ElectionPeer implements ElectionChannel.Receiver {
     probe(cnxTimeoutMs);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void probe(int answerMs) {
     ElectionChannel current = connection;
     if (current == null || isProbing || openChallenger() != null || lastSent == null) {
@@ -489,6 +492,7 @@ final class ElectionPeer implements ElectionChannel.Receiver {
         });
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void decide(ElectionChannel asked) {
     ElectionChannel next = openChallenger();
     if (next == null || connection == null) {
@@ -555,6 +559,7 @@ final class ElectionPeer implements ElectionChannel.Receiver {
    * The host's address may have changed, and the name servers may learn that later. The last answer
    * must be right before they fail.
    */
+  @SuppressWarnings("ReferenceEquality")
   private void findUntilConfigured(ElectionChannel from, int pauseMs) {
     if (connection != from || isAtConfiguredAddress(from)) {
       return;
@@ -576,6 +581,7 @@ final class ElectionPeer implements ElectionChannel.Receiver {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public void lost(ElectionChannel which) {
     if (which != connection) {
       return;

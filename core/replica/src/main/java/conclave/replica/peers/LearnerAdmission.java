@@ -93,6 +93,7 @@ public final class LearnerAdmission {
     decideIn(heardWithinMs, current, rival);
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void decideIn(int delayMs, Link challenged, Link rival) {
     long reads = challenged.reads();
     runtime.schedule(

@@ -28,6 +28,7 @@ public final class ReplyOrder {
   }
 
   /** A connection has ended, so its requests in flight must not be submitted again. */
+  @SuppressWarnings("ReferenceEquality")
   public void cancel(long id, Client client) {
     for (Submission submission : unanswered(id)) {
       if (submission.hasClient() && submission.client() == client) {

@@ -34,6 +34,7 @@ final class SessionConnections {
   }
 
   /** Takes a session from its connection, and closes the connection unless it is {@code keep}. */
+  @SuppressWarnings("ReferenceEquality")
   void remove(long sessionId, @Nullable Client keep) {
     Client client = bySession.remove(sessionId);
     if (client != null && client != keep) {

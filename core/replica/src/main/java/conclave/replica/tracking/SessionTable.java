@@ -250,6 +250,7 @@ public final class SessionTable {
   }
 
   /** Whether a request's connection is open, and has or awaits its session. */
+  @SuppressWarnings("ReferenceEquality")
   public boolean isWanted(Submission submission) {
     Client client = submission.client();
     return !submission.isCancelled()

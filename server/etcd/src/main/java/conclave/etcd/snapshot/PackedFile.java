@@ -40,7 +40,7 @@ final class PackedFile {
         entry = zip.getNextEntry();
       }
     } catch (IllegalArgumentException e) {
-      // JDK 17 throws this for a name that claims to be UTF-8 and isn't.
+      // The JDK may throw this for a name that claims to be UTF-8 and isn't.
       throw new ZipException("invalid name of an entry: " + e.getMessage());
     }
     return zip;

@@ -1,7 +1,7 @@
 package conclave.server.auth;
 
-import java.security.PrivilegedActionException;
-import java.security.PrivilegedExceptionAction;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Callable;
 import java.util.Map;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.CallbackHandler;
@@ -42,17 +42,16 @@ record KerberosAcceptor(ServiceKeys keys, String service, String host) {
   }
 
   /** Starts the exchange with one client. */
-  @SuppressWarnings("removal") // Subject.callAs, which replaces this method, isn't in Java 17.
   @Nullable SaslServer begin(CallbackHandler handler) throws SaslException {
     // The JDK would look up a host's name. The keys bind the exchange to the principal already,
     // but a native library ignores them.
     String boundHost = Boolean.getBoolean("sun.security.jgss.native") ? host : null;
     try {
-      return Subject.doAs(
+      return Subject.callAs(
           keys.subject(),
-          (PrivilegedExceptionAction<@Nullable SaslServer>)
+          
               () -> Sasl.createSaslServer("GSSAPI", service, boundHost, Map.of(), handler));
-    } catch (PrivilegedActionException e) {
+    } catch (CompletionException e) {
       throw new SaslException("cannot use the keys of " + service + "/" + host, e);
     }
   }

@@ -1,7 +1,7 @@
 package conclave.server.auth;
 
-import java.security.PrivilegedActionException;
-import java.security.PrivilegedExceptionAction;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Callable;
 import javax.security.auth.Subject;
 import javax.security.sasl.SaslClient;
 import javax.security.sasl.SaslException;
@@ -16,14 +16,14 @@ public final class QuorumProof {
 
   private final String mechanism;
   private final Subject subject;
-  private final PrivilegedExceptionAction<SaslClient> newClient;
+  private final Callable<SaslClient> newClient;
   private @Nullable SaslClient client;
 
   /**
    * @param subject holds the Kerberos tickets; empty without Kerberos
    * @param newClient creates the JDK's SASL client; null if the JDK doesn't support the mechanism
    */
-  QuorumProof(String mechanism, Subject subject, PrivilegedExceptionAction<SaslClient> newClient) {
+  QuorumProof(String mechanism, Subject subject, Callable<SaslClient> newClient) {
     this.mechanism = mechanism;
     this.subject = subject;
     this.newClient = newClient;
@@ -55,11 +55,10 @@ public final class QuorumProof {
   }
 
   /** Runs a step with the subject's Kerberos tickets. */
-  @SuppressWarnings("removal") // Subject.callAs, which replaces this method, isn't in Java 17.
-  private <T> @Nullable T as(PrivilegedExceptionAction<T> step) throws SaslException {
+  private <T> @Nullable T as(Callable<T> step) throws SaslException {
     try {
-      return Subject.doAs(subject, step);
-    } catch (PrivilegedActionException e) {
+      return Subject.callAs(subject, step);
+    } catch (CompletionException e) {
       if (e.getCause() instanceof SaslException cause) {
         throw cause;
       }

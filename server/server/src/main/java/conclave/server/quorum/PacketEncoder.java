@@ -65,6 +65,7 @@ final class PacketEncoder {
    * A buffer with large data, which the caller must release. Kept until {@link #release}, because
    * other connections may need the same data.
    */
+  @SuppressWarnings("ReferenceEquality")
   ByteBuf large(byte[] data, ByteBufAllocator allocator) {
     ByteBuf bytes = shared;
     if (bytes == null || sharedData != data) {

@@ -133,6 +133,7 @@ final class FrameAssembler {
     return receiver.isOpen() ? at : end;
   }
 
+  @SuppressWarnings("ReferenceEquality")
   private void keepRest(byte[] bytes, int from, int end) {
     if (from == end) {
       clear();

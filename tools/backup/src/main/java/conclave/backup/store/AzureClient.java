@@ -194,4 +194,9 @@ final class AzureClient {
           location + " refuses to " + action + ": " + answer.reason() + advice + proxy);
     }
   }
+
+  /** Aborts the requests in flight. */
+  void close() {
+    http.shutdownNow();
+  }
 }

@@ -198,9 +198,10 @@ public final class AzureStore implements MultipartStore {
     return true;
   }
 
-  /** Java 17's HTTP client can't be closed; it ends when it is collected. */
   @Override
-  public void close() {}
+  public void close() {
+    client.close();
+  }
 
   @Override
   public String toString() {

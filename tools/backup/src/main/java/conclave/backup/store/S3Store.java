@@ -274,7 +274,7 @@ public final class S3Store implements MultipartStore {
     return SCHEME + bucket + "/" + prefix;
   }
 
-  /** Counts the bytes, because Java 17 reports a closed connection as the end of the body. */
+  /** Counts the bytes, so that a closed connection can't pass for the end of the body. */
   private final class Body extends Download {
     private final ResponseInputStream<GetObjectResponse> in;
     private long remainingBytes;

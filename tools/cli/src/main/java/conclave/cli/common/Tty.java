@@ -48,16 +48,6 @@ public final class Tty {
   /** Whether both standard input and standard output are a terminal. */
   public static boolean isInteractive() {
     Console console = System.console();
-    if (console == null) {
-      return false;
-    }
-    try {
-      // Since Java 22, System.console() may return a console without a terminal.
-      return (boolean) Console.class.getMethod("isTerminal").invoke(console);
-    } catch (NoSuchMethodException olderJava) {
-      return true;
-    } catch (IllegalAccessException | InvocationTargetException e) {
-      throw new IllegalStateException("Console.isTerminal can't be called", e);
-    }
+    return console != null && console.isTerminal();
   }
 }

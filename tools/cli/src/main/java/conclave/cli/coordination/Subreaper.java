@@ -1,10 +1,15 @@
 package conclave.cli.coordination;
 
-import com.sun.jna.Function;
-import com.sun.jna.LastErrorException;
-import com.sun.jna.Native;
-import com.sun.jna.NativeLibrary;
-import com.sun.jna.NativeLong;
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
 import conclave.failover.internal.ProcessMark;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -25,23 +30,44 @@ final class Subreaper {
   private static final int WNOWAIT = 0x1000000;
   private static final int SIGINFO_INTS = 32;
 
-  private final Function waitid;
-  private final Function prlimit;
-  private final Function prctl;
+  /** si_pid follows three ints, and is aligned like a pointer. */
+  private static final int SI_PID_INDEX = 4;
+
+  private final MethodHandle waitid = link("waitid", JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT);
+  private final MethodHandle prlimit = link("prlimit", JAVA_INT, JAVA_INT, ADDRESS, ADDRESS);
+  private final MethodHandle prctl =
+      link("prctl", JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG);
 
   private Subreaper() {
-    NativeLibrary libc = NativeLibrary.getProcess();
-    waitid = libc.getFunction("waitid");
-    prlimit = libc.getFunction("prlimit64");
-    prctl = libc.getFunction("prctl");
-    if (prctl(PR_SET_CHILD_SUBREAPER, 1) != 0) {
-      throw new LastErrorException(Native.getLastError());
+    if (ADDRESS.byteSize() != Long.BYTES || prctl(PR_SET_CHILD_SUBREAPER, 1) != 0) {
+      throw new UnsupportedOperationException("prctl has failed, or this is no 64-bit system");
+    }
+  }
+
+  /** Returns a function of the C library whose result is an int. */
+  @SuppressWarnings("restricted")
+  private static MethodHandle link(String name, MemoryLayout... parameters) {
+    Linker linker = Linker.nativeLinker();
+    Linker.Option[] options =
+        name.equals("prctl")
+            ? new Linker.Option[] {Linker.Option.firstVariadicArg(1)}
+            : new Linker.Option[0];
+    return linker.downcallHandle(
+        linker.defaultLookup().findOrThrow(name),
+        FunctionDescriptor.of(JAVA_INT, parameters),
+        options);
+  }
+
+  private static int call(MethodHandle function, Object... arguments) {
+    try {
+      return (int) function.invokeWithArguments(arguments);
+    } catch (Throwable e) {
+      throw new IllegalStateException("the arguments don't fit " + function, e);
     }
   }
 
   private int prctl(int option, long value) {
-    NativeLong unused = new NativeLong(0);
-    return prctl.invokeInt(new Object[] {option, new NativeLong(value), unused, unused, unused});
+    return call(prctl, option, value, 0L, 0L, 0L);
   }
 
   /** Makes this process a subreaper. Returns null on other systems, and after a warning. */
@@ -49,11 +75,9 @@ final class Subreaper {
     if (!"Linux".equals(System.getProperty("os.name"))) {
       return null;
     }
-    // Otherwise JNA runs ldconfig to find the folders of libraries.
-    System.getProperties().putIfAbsent("jna.platform.library.path", "");
     try {
       return new Subreaper();
-    } catch (LinkageError | LastErrorException e) {
+    } catch (IllegalCallerException | UnsupportedOperationException e) {
       say.accept(
           "warning: can't become a subreaper, so programs of a stopped command may keep running: "
               + e);
@@ -68,11 +92,14 @@ final class Subreaper {
    */
   long setLockLimit(ProcessHandle process, long limit) {
     int pid = (int) process.pid();
-    long[] softAndHard = new long[2];
-    if (prlimit.invokeInt(new Object[] {pid, RLIMIT_LOCKS, null, softAndHard}) == 0) {
-      prlimit.invokeInt(new Object[] {pid, RLIMIT_LOCKS, new long[] {limit, softAndHard[1]}, null});
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment softAndHard = arena.allocate(JAVA_LONG, 2);
+      if (call(prlimit, pid, RLIMIT_LOCKS, MemorySegment.NULL, softAndHard) == 0) {
+        MemorySegment changed = arena.allocateFrom(JAVA_LONG, limit, softAndHard.getAtIndex(JAVA_LONG, 1));
+        call(prlimit, pid, RLIMIT_LOCKS, changed, MemorySegment.NULL);
+      }
+      return softAndHard.getAtIndex(JAVA_LONG, 0);
     }
-    return softAndHard[0];
   }
 
   /** Sets the calling thread's timer slack, which its new children inherit. 0 is the default. */
@@ -94,9 +121,10 @@ final class Subreaper {
 
   /** Returns the id of a child that has ended, or 0. */
   private int waitid(int idType, int id, int options) {
-    int[] siginfo = new int[SIGINFO_INTS];
-    waitid.invokeInt(new Object[] {idType, id, siginfo, WEXITED | WNOHANG | options});
-    // si_pid follows three ints, and is aligned like a pointer.
-    return siginfo[Native.POINTER_SIZE == Long.BYTES ? 4 : 3];
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment siginfo = arena.allocate(JAVA_INT, SIGINFO_INTS);
+      call(waitid, idType, id, siginfo, WEXITED | WNOHANG | options);
+      return siginfo.getAtIndex(JAVA_INT, SI_PID_INDEX);
+    }
   }
 }

@@ -86,12 +86,12 @@ public final class ZnodeJson {
         .toList();
   }
 
-  /** Reads {@code scheme:id:permissions}. */
   /** Returns the entries of the parameter {@code acl}; none if it is missing. */
   public static List<Acl> aclInQuery(Call call) {
     return call.exchange().request().parameters("acl").stream().map(ZnodeJson::parseEntry).toList();
   }
 
+  /** Reads {@code scheme:id:permissions}. */
   static Acl parseEntry(String text) {
     int first = text.indexOf(':');
     int last = text.lastIndexOf(':');

@@ -5,14 +5,14 @@ const BYTES_PER_LINE = 16;
 const BYTE_ORDER_MARK = "\ufeff";
 const DEEPEST_INDENT = 32;
 
-/** @param {{data?: string | null, dataBase64?: string} | null} json @returns {Uint8Array} */
+/** @param {{data?: string | null, dataBase64?: string} | null} json @returns {Uint8Array<ArrayBuffer>} */
 export function bytesOf(json) {
   return json?.dataBase64
     ? Uint8Array.from(atob(json.dataBase64), (char) => char.charCodeAt(0))
     : new TextEncoder().encode(json?.data ?? "");
 }
 
-/** @param {Uint8Array} bytes @returns null unless the bytes are text in UTF-8 */
+/** @param {Uint8Array<ArrayBuffer>} bytes @returns null unless the bytes are text in UTF-8 */
 export function textOf(bytes) {
   try {
     const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
@@ -48,7 +48,7 @@ export function fromEditor(edited, original) {
   return parts.slice(0, -1).join("");
 }
 
-/** @param {Uint8Array} bytes @param {boolean} annotated with offsets and characters */
+/** @param {Uint8Array<ArrayBuffer>} bytes @param {boolean} annotated with offsets and characters */
 export function toHex(bytes, annotated = false) {
   const lines = [];
   for (let offset = 0; offset < bytes.length; offset += BYTES_PER_LINE) {

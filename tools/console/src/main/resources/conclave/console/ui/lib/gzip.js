@@ -1,12 +1,12 @@
 /** A small value can unpack to gigabytes. */
 export const MOST_UNPACKED_BYTES = 16_000_000;
 
-/** @param {Uint8Array} bytes */
+/** @param {Uint8Array<ArrayBuffer>} bytes */
 export function isGzip(bytes) {
   return bytes[0] === 0x1f && bytes[1] === 0x8b && bytes[2] === 8;
 }
 
-/** @param {Uint8Array} bytes @returns null if they are damaged, or unpack to too many */
+/** @param {Uint8Array<ArrayBuffer>} bytes @returns null if they are damaged, or unpack to too many */
 export async function unpack(bytes) {
   const reader = new Blob([bytes])
     .stream()

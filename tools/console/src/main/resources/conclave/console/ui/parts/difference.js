@@ -8,7 +8,7 @@ const CONTEXT_LINES = 2;
 const MOST_LINES = 1000;
 const STATES = { "+": "ok", "-": "critical", " ": "" };
 
-/** @param {{before: Uint8Array, after: Uint8Array}} props */
+/** @param {{before: Uint8Array<ArrayBuffer>, after: Uint8Array<ArrayBuffer>}} props */
 export function Difference({ before, after }) {
   const rows = useMemo(() => excerpt(compare([before, after])), [before, after]);
   if (rows.length === 0) {
@@ -19,7 +19,7 @@ export function Difference({ before, after }) {
   </div>`;
 }
 
-/** Like {@link Difference}, but binary data appears only on request. @param {{before: Uint8Array, after: Uint8Array}} props */
+/** Like {@link Difference}, but binary data appears only on request. @param {{before: Uint8Array<ArrayBuffer>, after: Uint8Array<ArrayBuffer>}} props */
 export function FoldedDifference({ before, after }) {
   const [isOpen, setOpen] = useState(false);
   const difference = html`<${Difference} before=${before} after=${after} />`;
@@ -35,7 +35,7 @@ export function FoldedDifference({ before, after }) {
   </details>`;
 }
 
-/** @param {Uint8Array[]} sides are compared as hex unless their text shows a difference */
+/** @param {Uint8Array<ArrayBuffer>[]} sides are compared as hex unless their text shows a difference */
 function compare(sides) {
   const texts = sides
     .map(textOf)

@@ -99,7 +99,7 @@ function Viewing({ store, path, value, chosenFormat = "", setDraft }) {
     ${bytes.length ? html`<${Editor} text=${shown} format=${format} />` : html`<div class="editor">${empty(`This ${store.noun} has no data.`)}</div>`}`;
 }
 
-/** @param {Uint8Array} packed @param {Uint8Array | null} unpacked */
+/** @param {Uint8Array} packed @param {Uint8Array<ArrayBuffer> | null} unpacked */
 function gzipRemark(packed, unpacked) {
   return unpacked
     ? `gzip: ${size(packed.length)}, unpacked ${size(unpacked.length)}`
@@ -136,7 +136,7 @@ function Review({ store, path, refresh, value, draft, setDraft, close }) {
   const body = useMemo(
     () =>
       draft.format === "hex"
-        ? /** @type {Uint8Array} */ (fromHex(draft.text))
+        ? /** @type {Uint8Array<ArrayBuffer>} */ (fromHex(draft.text))
         : bytesOf({ data: fromEditor(draft.text, textOf(draft.base.bytes) ?? "") }),
     [],
   );
