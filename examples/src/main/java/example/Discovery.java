@@ -66,12 +66,11 @@ public final class Discovery {
       call(orders);
 
       CompletableFuture<List<ServiceInstance>> changed = new CompletableFuture<>();
-      orders.onChange(
-          instances -> {
-            if (instances.size() == 1) {
-              changed.complete(instances);
-            }
-          });
+      orders.onChange(instances -> {
+        if (instances.size() == 1) {
+          changed.complete(instances);
+        }
+      });
       first.kill();
       call(orders); // orders-1 is listed until its session expires
       call(orders);

@@ -30,12 +30,11 @@ public final class PriceTopic {
     /** Must not block. The next message comes when the result is complete. */
     private static CompletableFuture<?> book(PublishSubscribe.Message message) {
       String price = new String(message.data(), UTF_8);
-      return CompletableFuture.runAsync(
-          () -> {
-            // A message can come again after a crash, so its number is the row's unique key.
-            boolean isNew = Table.named("books").insertIfAbsent("" + message.number(), price);
-            System.out.println((isNew ? "books " : "has already booked ") + price);
-          });
+      return CompletableFuture.runAsync(() -> {
+        // A message can come again after a crash, so its number is the row's unique key.
+        boolean isNew = Table.named("books").insertIfAbsent("" + message.number(), price);
+        System.out.println((isNew ? "books " : "has already booked ") + price);
+      });
     }
   }
 

@@ -123,11 +123,10 @@ public final class Child {
 
   private void printOutput() {
     try (Stream<String> output = process.inputReader(UTF_8).lines()) {
-      output.forEach(
-          line -> {
-            System.out.println(name + ": " + line);
-            lines.add(Optional.of(line));
-          });
+      output.forEach(line -> {
+        System.out.println(name + ": " + line);
+        lines.add(Optional.of(line));
+      });
     } finally {
       lines.add(Optional.empty());
     }

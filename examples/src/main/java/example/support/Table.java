@@ -23,13 +23,12 @@ public record Table(Path file) {
 
   /** Refuses smaller tokens from now on, and returns the stored offset, at first 0. */
   public long claim(long token) {
-    return transaction(
-        content -> {
-          if (token > content.token) {
-            content.append(token, content.offset, "");
-          }
-          return content.offset;
-        });
+    return transaction(content -> {
+      if (token > content.token) {
+        content.append(token, content.offset, "");
+      }
+      return content.offset;
+    });
   }
 
   /** Adds a row. Returns false, and changes nothing, if the table has seen a greater token. */
@@ -45,10 +44,9 @@ public record Table(Path file) {
   /** Adds a row with a unique key. Returns false, and changes nothing, if the key exists. */
   public boolean insertIfAbsent(String key, String value) {
     String prefix = key + "=";
-    return transaction(
-        content ->
-            content.rows.stream().noneMatch(row -> row.startsWith(prefix))
-                && content.append(content.token, content.offset, prefix + value));
+    return transaction(content ->
+        content.rows.stream().noneMatch(row -> row.startsWith(prefix))
+            && content.append(content.token, content.offset, prefix + value));
   }
 
   public List<String> rows() {

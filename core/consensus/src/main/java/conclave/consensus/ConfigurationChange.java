@@ -21,10 +21,9 @@ record ConfigurationChange(Learners learners) {
    */
   boolean hasSyncedQuorum(Membership of, LongPredicate isUp, long epoch, long nowMs) {
     return of.quorum()
-        .isQuorum(
-            sid ->
-                isUp.test(sid)
-                    && (sid == learners.settings.self() || canAcknowledge(sid, of, epoch, nowMs)));
+        .isQuorum(sid ->
+            isUp.test(sid)
+                && (sid == learners.settings.self() || canAcknowledge(sid, of, epoch, nowMs)));
   }
 
   private boolean canAcknowledge(long sid, Membership next, long epoch, long nowMs) {
@@ -67,13 +66,12 @@ record ConfigurationChange(Learners learners) {
                 && new Promotion(learners).survivesLeader(next);
     return next.voters().stream()
         .filter(current::isObserver)
-        .anyMatch(
-            sid -> {
-              LearnerLink learner = answering(sid, nowMs);
-              return learner == null
-                  ? !mayBeHosted
-                  : !isUp.test(sid) || lacksQuorum && learner.has(QuorumFeatures.PROMOTION);
-            });
+        .anyMatch(sid -> {
+          LearnerLink learner = answering(sid, nowMs);
+          return learner == null
+              ? !mayBeHosted
+              : !isUp.test(sid) || lacksQuorum && learner.has(QuorumFeatures.PROMOTION);
+        });
   }
 
   /** Puts the committed configuration in force, and returns the server that leads by it. */

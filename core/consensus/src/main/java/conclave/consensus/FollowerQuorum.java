@@ -15,13 +15,12 @@ record FollowerQuorum(Learners learners, Oracle oracle) {
   }
 
   boolean isQuorum(boolean withSelf, Predicate<LearnerLink> condition) {
-    return isQuorumOf(
-        sid -> {
-          LearnerLink follower = learners.voter(sid);
-          return sid == learners.settings.self()
-              ? withSelf
-              : follower != null && condition.test(follower);
-        });
+    return isQuorumOf(sid -> {
+      LearnerLink follower = learners.voter(sid);
+      return sid == learners.settings.self()
+          ? withSelf
+          : follower != null && condition.test(follower);
+    });
   }
 
   boolean isQuorumOf(LongPredicate voters) {

@@ -146,12 +146,11 @@ public final class HandOver {
     return learners
         .electorate()
         .quorum()
-        .isQuorum(
-            sid -> {
-              LearnerLink voter = learners.voter(sid);
-              return sid == learners.settings.self()
-                  ? wanted != ANY
-                  : voter != null && counts.test(voter);
-            });
+        .isQuorum(sid -> {
+          LearnerLink voter = learners.voter(sid);
+          return sid == learners.settings.self()
+              ? wanted != ANY
+              : voter != null && counts.test(voter);
+        });
   }
 }

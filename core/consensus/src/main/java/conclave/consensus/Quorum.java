@@ -33,13 +33,12 @@ public sealed interface Quorum {
         .groups()
         .forEach((id, group) -> totals.merge(group, weights.getOrDefault(id, 0L), Long::sum));
     List<Group> groups = new ArrayList<>();
-    totals.forEach(
-        (group, total) -> {
-          if (total > 0) {
-            LongPredicate isInside = id -> group.equals(config.groups().get(id));
-            groups.add(new Group(Arrays.stream(voters).filter(isInside).toArray(), total));
-          }
-        });
+    totals.forEach((group, total) -> {
+      if (total > 0) {
+        LongPredicate isInside = id -> group.equals(config.groups().get(id));
+        groups.add(new Group(Arrays.stream(voters).filter(isInside).toArray(), total));
+      }
+    });
     return new Weighted(weights, groups);
   }
 

@@ -196,12 +196,11 @@ class BroadcastTest {
     private boolean isCalm() {
       return nodes.stream().allMatch(node -> node.isUp() && node.isServing() && node.isIdle())
           && links.stream()
-              .noneMatch(
-                  link ->
-                      !link.learnerOpen
-                          || !link.leaderOpen
-                          || link.up.content.stream().anyMatch(World::isNoPing)
-                          || link.down.content.stream().anyMatch(World::isNoPing));
+              .noneMatch(link ->
+                  !link.learnerOpen
+                      || !link.leaderOpen
+                      || link.up.content.stream().anyMatch(World::isNoPing)
+                      || link.down.content.stream().anyMatch(World::isNoPing));
     }
 
     private static boolean isNoPing(Object content) {

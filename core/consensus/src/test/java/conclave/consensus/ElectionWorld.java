@@ -373,14 +373,13 @@ final class ElectionWorld {
     StringBuilder text = new StringBuilder("at " + nowMs + " ms");
     servers
         .values()
-        .forEach(
-            server ->
-                text.append("\n  ")
-                    .append(server.alive ? "" : "(down) ")
-                    .append(server.election)
-                    .append(" follows=" + server.leader + " established=" + server.established)
-                    .append(" epochs=" + server.acceptedEpoch + "/" + server.currentEpoch)
-                    .append(" zxid=" + Long.toHexString(server.zxid)));
+        .forEach(server ->
+            text.append("\n  ")
+                .append(server.alive ? "" : "(down) ")
+                .append(server.election)
+                .append(" follows=" + server.leader + " established=" + server.established)
+                .append(" epochs=" + server.acceptedEpoch + "/" + server.currentEpoch)
+                .append(" zxid=" + Long.toHexString(server.zxid)));
     return text.append("\n  cut: " + cut).toString();
   }
 }

@@ -30,15 +30,14 @@ class ElectionWorldTest {
     ElectionWorld world =
         new ElectionWorld(membership(voters, observers, grouped, random), random, maxDelayMs);
     List<ElectionWorld.Server> servers = new ArrayList<>(world.servers.values());
-    servers.forEach(
-        server ->
-            world.at(
-                random.nextInt(500),
-                () -> {
-                  if (!server.alive) {
-                    server.start();
-                  }
-                }));
+    servers.forEach(server ->
+        world.at(
+            random.nextInt(500),
+            () -> {
+              if (!server.alive) {
+                server.start();
+              }
+            }));
     for (int i = 0; i < 60; i++) {
       world.run(world.nowMs + random.nextInt(1500));
       fault(world, servers, random);

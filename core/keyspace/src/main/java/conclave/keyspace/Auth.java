@@ -143,17 +143,15 @@ public final class Auth {
     out.writeLong(revision);
     out.writeBuffer(secret);
     out.writeInt(users.size());
-    users.forEach(
-        (name, user) -> {
-          out.writeString(name);
-          user.write(out);
-        });
+    users.forEach((name, user) -> {
+      out.writeString(name);
+      user.write(out);
+    });
     out.writeInt(roles.size());
-    roles.forEach(
-        (name, role) -> {
-          out.writeString(name);
-          out.writeVector(role, (to, permission) -> permission.write(to));
-        });
+    roles.forEach((name, role) -> {
+      out.writeString(name);
+      out.writeVector(role, (to, permission) -> permission.write(to));
+    });
   }
 
   // --- for clients

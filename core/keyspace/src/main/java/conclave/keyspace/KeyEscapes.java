@@ -29,10 +29,8 @@ public final class KeyEscapes {
       valid
           .flip()
           .chars()
-          .forEach(
-              c ->
-                  text.append(
-                      c < ' ' || c == '\\' || c == 0x7f ? hex(c) : String.valueOf((char) c)));
+          .forEach(c ->
+              text.append(c < ' ' || c == '\\' || c == 0x7f ? hex(c) : String.valueOf((char) c)));
       if (in.hasRemaining()) {
         text.append(hex(in.get()));
       }

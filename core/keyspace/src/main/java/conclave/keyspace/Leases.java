@@ -64,11 +64,10 @@ record Leases(SortedTree<Lease> tree, SortedTree<Attachment> attachments, long d
       return this;
     }
     // The sort is stable, so the keys of each lease stay in order.
-    detached.sort(
-        (one, other) -> {
-          step.run();
-          return Long.compare(one.lease, other.lease);
-        });
+    detached.sort((one, other) -> {
+      step.run();
+      return Long.compare(one.lease, other.lease);
+    });
     return new Leases(tree, attachments.withoutAll(detached, removed -> step.run()), digest);
   }
 

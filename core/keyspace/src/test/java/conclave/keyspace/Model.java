@@ -91,12 +91,11 @@ public final class Model {
       return new Reply.LeaseGrant(revision, grant.id(), leases.get(grant.id()));
     } else if (request instanceof Request.LeaseRevoke revoke) {
       check(leases.remove(revoke.id()) != null, Refusal.LEASE_NOT_FOUND);
-      before.forEach(
-          (key, kv) -> {
-            if (kv.lease() == revoke.id()) {
-              delete(key);
-            }
-          });
+      before.forEach((key, kv) -> {
+        if (kv.lease() == revoke.id()) {
+          delete(key);
+        }
+      });
     }
     return new Reply.Done(now());
   }
@@ -267,14 +266,11 @@ public final class Model {
       return new Reply.Range(now(), List.of(), false, count);
     }
     Request.Filter filter = request.filter();
-    found.removeIf(
-        kv ->
-            filter.minModRevision() != 0 && kv.modRevision() < filter.minModRevision()
-                || filter.maxModRevision() != 0 && kv.modRevision() > filter.maxModRevision()
-                || filter.minCreateRevision() != 0
-                    && kv.createRevision() < filter.minCreateRevision()
-                || filter.maxCreateRevision() != 0
-                    && kv.createRevision() > filter.maxCreateRevision());
+    found.removeIf(kv ->
+        filter.minModRevision() != 0 && kv.modRevision() < filter.minModRevision()
+            || filter.maxModRevision() != 0 && kv.modRevision() > filter.maxModRevision()
+            || filter.minCreateRevision() != 0 && kv.createRevision() < filter.minCreateRevision()
+            || filter.maxCreateRevision() != 0 && kv.createRevision() > filter.maxCreateRevision());
     Comparator<KeyValue> order =
         switch (request.sort().target()) {
           case KEY -> (a, b) -> Arrays.compareUnsigned(a.key(), b.key());
@@ -320,16 +316,15 @@ public final class Model {
       return compare.target() != Compare.Target.VALUE && holds(compare, 0);
     }
     return found.stream()
-        .allMatch(
-            kv ->
-                switch (compare.target()) {
-                  case VERSION -> holds(compare, kv.version());
-                  case CREATE -> holds(compare, kv.createRevision());
-                  case MOD -> holds(compare, kv.modRevision());
-                  case LEASE -> holds(compare, kv.lease());
-                  case VALUE ->
-                      holds(compare.result(), Arrays.compareUnsigned(kv.value(), compare.value()));
-                });
+        .allMatch(kv ->
+            switch (compare.target()) {
+              case VERSION -> holds(compare, kv.version());
+              case CREATE -> holds(compare, kv.createRevision());
+              case MOD -> holds(compare, kv.modRevision());
+              case LEASE -> holds(compare, kv.lease());
+              case VALUE ->
+                  holds(compare.result(), Arrays.compareUnsigned(kv.value(), compare.value()));
+            });
   }
 
   private static boolean holds(Compare compare, long actual) {

@@ -57,14 +57,13 @@ public record EnsembleMember(
     sorted.sort(Comparator.comparing(Address::host));
     String text =
         sorted.stream()
-            .map(
-                at ->
-                    at.scheme.prefix()
-                        + AddressText.printed(at.host)
-                        + ":"
-                        + at.quorumPort
-                        + ":"
-                        + at.electionPort)
+            .map(at ->
+                at.scheme.prefix()
+                    + AddressText.printed(at.host)
+                    + ":"
+                    + at.quorumPort
+                    + ":"
+                    + at.electionPort)
             .collect(Collectors.joining("|"));
     text += observer ? ":observer" : ":participant";
     return client == null

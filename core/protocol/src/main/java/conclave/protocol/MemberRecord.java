@@ -178,20 +178,18 @@ public record MemberRecord(
     JuteWriter out = new JuteWriter();
     out.writeLong(ensembleId);
     out.writeInt(members.size());
-    members.forEach(
-        (sid, entry) -> {
-          out.writeLong(sid);
-          out.writeInt(entry.generation);
-          out.writeInt(entry.status.ordinal());
-        });
+    members.forEach((sid, entry) -> {
+      out.writeLong(sid);
+      out.writeInt(entry.generation);
+      out.writeInt(entry.status.ordinal());
+    });
     out.writeInt(predecessors.size());
     predecessors.forEach(out::writeLong);
     out.writeInt(successors.size());
-    successors.forEach(
-        (id, isIgnored) -> {
-          out.writeLong(id);
-          out.writeBool(isIgnored);
-        });
+    successors.forEach((id, isIgnored) -> {
+      out.writeLong(id);
+      out.writeBool(isIgnored);
+    });
     return out.toByteArray();
   }
 

@@ -47,28 +47,25 @@ public record MembershipText(
       SortedMap<Long, Long> groups,
       SortedMap<Long, Long> given) {
     TreeMap<Long, Long> weights = new TreeMap<>(given);
-    members.forEach(
-        (id, member) -> {
-          if (!member.observer()) {
-            weights.putIfAbsent(id, 1L);
-            if (!groups.containsKey(id)) {
-              throw new MalformedRecordException("server." + id + " is in no group");
-            }
-          }
-        });
-    groups.forEach(
-        (id, group) -> {
-          if (!weights.containsKey(id)) {
-            throw new MalformedRecordException(
-                "group." + group + " has server " + id + ", which has no vote and no weight");
-          }
-        });
-    weights.forEach(
-        (id, weight) -> {
-          if (weight < 0) {
-            throw new MalformedRecordException("weight." + id + "=" + weight);
-          }
-        });
+    members.forEach((id, member) -> {
+      if (!member.observer()) {
+        weights.putIfAbsent(id, 1L);
+        if (!groups.containsKey(id)) {
+          throw new MalformedRecordException("server." + id + " is in no group");
+        }
+      }
+    });
+    groups.forEach((id, group) -> {
+      if (!weights.containsKey(id)) {
+        throw new MalformedRecordException(
+            "group." + group + " has server " + id + ", which has no vote and no weight");
+      }
+    });
+    weights.forEach((id, weight) -> {
+      if (weight < 0) {
+        throw new MalformedRecordException("weight." + id + "=" + weight);
+      }
+    });
     return weights;
   }
 
@@ -148,12 +145,11 @@ public record MembershipText(
           byHash.put(id, member);
         }
       } else if (name.startsWith("group.")) {
-        groups.forEach(
-            (server, group) -> {
-              if (group == id) {
-                groupsByHash.put(server, group);
-              }
-            });
+        groups.forEach((server, group) -> {
+          if (group == id) {
+            groupsByHash.put(server, group);
+          }
+        });
       } else {
         weightsByHash.put(id, weights.getOrDefault(id, 1L));
       }
@@ -176,12 +172,11 @@ public record MembershipText(
 
   private static Map<Long, String> groupLines(Map<Long, Long> groupsByHash) {
     Map<Long, String> lines = new HashMap<>();
-    groupsByHash.forEach(
-        (server, group) -> {
-          // Not merge(), which inserts a new key at the other end of its hash bucket.
-          String before = lines.get(group);
-          lines.put(group, before == null ? Long.toString(server) : before + ":" + server);
-        });
+    groupsByHash.forEach((server, group) -> {
+      // Not merge(), which inserts a new key at the other end of its hash bucket.
+      String before = lines.get(group);
+      lines.put(group, before == null ? Long.toString(server) : before + ":" + server);
+    });
     return lines;
   }
 
@@ -231,14 +226,13 @@ public record MembershipText(
     text.lines()
         .map(String::strip)
         .filter(line -> !line.isEmpty() && line.charAt(0) != '#')
-        .forEach(
-            line -> {
-              int equals = line.indexOf('=');
-              if (equals < 0) {
-                throw new MalformedRecordException("no '=' in " + line);
-              }
-              lines.put(line.substring(0, equals).strip(), line.substring(equals + 1).strip());
-            });
+        .forEach(line -> {
+          int equals = line.indexOf('=');
+          if (equals < 0) {
+            throw new MalformedRecordException("no '=' in " + line);
+          }
+          lines.put(line.substring(0, equals).strip(), line.substring(equals + 1).strip());
+        });
     return lines;
   }
 

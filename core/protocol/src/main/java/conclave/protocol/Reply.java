@@ -183,9 +183,8 @@ public sealed interface Reply {
     public OfMulti forOldClients() {
       return new OfMulti(
           results.stream()
-              .map(
-                  result ->
-                      new OpResult(result.op(), result.error().forOldClients(), result.reply()))
+              .map(result ->
+                  new OpResult(result.op(), result.error().forOldClients(), result.reply()))
               .toList());
     }
   }

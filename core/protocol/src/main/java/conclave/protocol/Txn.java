@@ -255,21 +255,19 @@ public sealed interface Txn {
 
   private static Txn readMulti(JuteReader in) {
     return new Multi(
-        in.readVector(
-            item -> {
-              int code = item.readInt();
-              OpCode type = OpCode.of(code);
-              byte[] body = item.readBuffer();
-              if (type == null
-                  || type == OpCode.MULTI
-                  || type == OpCode.CREATE_SESSION
-                  || type == OpCode.CLOSE_SESSION
-                  || body == null) {
-                throw new MalformedRecordException(
-                    "not a transaction type inside a multi: " + code);
-              }
-              return read(type, new JuteReader(body));
-            }));
+        in.readVector(item -> {
+          int code = item.readInt();
+          OpCode type = OpCode.of(code);
+          byte[] body = item.readBuffer();
+          if (type == null
+              || type == OpCode.MULTI
+              || type == OpCode.CREATE_SESSION
+              || type == OpCode.CLOSE_SESSION
+              || body == null) {
+            throw new MalformedRecordException("not a transaction type inside a multi: " + code);
+          }
+          return read(type, new JuteReader(body));
+        }));
   }
 
   private static void writeCreate(JuteWriter out, CreateNode create) {

@@ -92,11 +92,10 @@ class MembershipTextTest {
     SortedMap<Long, Boolean> all = new TreeMap<>();
     observers.forEach(id -> all.put(id, true));
     voters.forEach(id -> all.put(id, false));
-    all.forEach(
-        (id, observer) ->
-            text.append("server." + id + "=127.0.0." + id % 200 + ":2888:3888")
-                .append(observer ? ":observer" : ":participant")
-                .append(id % 2 == 0 ? ";0.0.0.0:2181\n" : "\n"));
+    all.forEach((id, observer) ->
+        text.append("server." + id + "=127.0.0." + id % 200 + ":2888:3888")
+            .append(observer ? ":observer" : ":participant")
+            .append(id % 2 == 0 ? ";0.0.0.0:2181\n" : "\n"));
     return text.toString();
   }
 
@@ -199,12 +198,11 @@ class MembershipTextTest {
   private static List<?> parts(MembershipText config) {
     List<?> members =
         config.members().values().stream()
-            .map(
-                each ->
-                    Stream.of(each.text().split("\\||:(?=participant|observer)"))
-                        .map(String::strip)
-                        .sorted()
-                        .toList())
+            .map(each ->
+                Stream.of(each.text().split("\\||:(?=participant|observer)"))
+                    .map(String::strip)
+                    .sorted()
+                    .toList())
             .toList();
     return List.of(
         config.version(), config.members().keySet(), members, config.groups(), config.weights());
@@ -234,10 +232,7 @@ class MembershipTextTest {
                 .withDistribution(RandomDistribution.uniform()),
             noises,
             Arbitraries.of(0, 1, 2, text.length()))
-        .as(
-            (at, noise, removed) ->
-                text.substring(0, at)
-                    + noise
-                    + text.substring(Math.min(at + removed, text.length())));
+        .as((at, noise, removed) ->
+            text.substring(0, at) + noise + text.substring(Math.min(at + removed, text.length())));
   }
 }

@@ -131,12 +131,11 @@ class QuorumPacketTest {
         decoder.feed(all, at, Math.min(step, all.length - at));
         drainPackets(decoder, read);
         if (decoder.isRaw()) {
-          decoder.drain(
-              (bytes, offset, length) -> {
-                int wanted = Math.min(length, snapshot.length - raw.length());
-                raw.writeRaw(bytes, offset, wanted);
-                return wanted;
-              });
+          decoder.drain((bytes, offset, length) -> {
+            int wanted = Math.min(length, snapshot.length - raw.length());
+            raw.writeRaw(bytes, offset, wanted);
+            return wanted;
+          });
           if (raw.length() == snapshot.length) {
             decoder.resume();
             drainPackets(decoder, read);
@@ -159,11 +158,10 @@ class QuorumPacketTest {
     assertThat(decoder.drain((bytes, offset, length) -> 1)).isEqualTo(1);
     decoder.feed(new byte[] {0, 9, 10, 0}, 1, 2);
     byte[] rest = new byte[5];
-    decoder.drain(
-        (bytes, offset, length) -> {
-          System.arraycopy(bytes, offset, rest, 0, length);
-          return length;
-        });
+    decoder.drain((bytes, offset, length) -> {
+      System.arraycopy(bytes, offset, rest, 0, length);
+      return length;
+    });
     assertThat(rest).containsExactly(2, 3, 4, 9, 10);
     assertThat(decoder.drain((bytes, offset, length) -> 1)).isZero();
   }

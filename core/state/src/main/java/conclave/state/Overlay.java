@@ -249,16 +249,15 @@ final class Overlay {
         removedByParent.merge(Paths.parent(path), 1, Integer::sum);
       }
     }
-    removedByParent.forEach(
-        (path, removed) -> {
-          PendingZnode parent = find(path);
-          if (parent != null) {
-            PendingZnode changed = change(parent);
-            changed.children -= removed;
-            changed.pzxid = zxid;
-            put(changed, zxid);
-          }
-        });
+    removedByParent.forEach((path, removed) -> {
+      PendingZnode parent = find(path);
+      if (parent != null) {
+        PendingZnode changed = change(parent);
+        changed.children -= removed;
+        changed.pzxid = zxid;
+        put(changed, zxid);
+      }
+    });
   }
 
   private void putDeletion(PendingZnode node, long zxid) {

@@ -35,15 +35,14 @@ public record PathsBySession(Map<Long, List<String>> paths, LongSupplier retaine
 
   /** Moves the paths of another capture into this one, and returns their sum. */
   public PathsBySession absorb(PathsBySession other) {
-    other.paths.forEach(
-        (session, more) ->
-            paths.merge(
-                session,
-                more,
-                (own, added) -> {
-                  own.addAll(added);
-                  return own;
-                }));
+    other.paths.forEach((session, more) ->
+        paths.merge(
+            session,
+            more,
+            (own, added) -> {
+              own.addAll(added);
+              return own;
+            }));
     LongSupplier ofOther = other.retainedBytes;
     return new PathsBySession(paths, () -> retainedBytes.getAsLong() + ofOther.getAsLong());
   }

@@ -212,11 +212,10 @@ final class Quotas {
   SortedMap<String, QuotaUse> byNamespace() {
     SortedMap<String, QuotaUse> all = new TreeMap<>();
     byPath()
-        .forEach(
-            (path, use) -> {
-              int end = path.indexOf('/', 1);
-              all.merge(path.substring(1, end < 0 ? path.length() : end), use, QuotaUse::plus);
-            });
+        .forEach((path, use) -> {
+          int end = path.indexOf('/', 1);
+          all.merge(path.substring(1, end < 0 ? path.length() : end), use, QuotaUse::plus);
+        });
     return all;
   }
 

@@ -89,12 +89,8 @@ final class Reader {
       return node == null
           ? 0
           : tree.acl(node).stream()
-              .mapToLong(
-                  entry ->
-                      3L
-                          * (Integer.BYTES
-                              + entry.id().scheme().length()
-                              + entry.id().id().length()))
+              .mapToLong(entry ->
+                  3L * (Integer.BYTES + entry.id().scheme().length() + entry.id().id().length()))
               .sum();
     }
     return request instanceof Request.OfPath list && !list.op().isPointRead()

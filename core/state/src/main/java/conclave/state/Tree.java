@@ -233,10 +233,9 @@ final class Tree {
     return Arrays.stream(highCounters.toArray())
         .sorted((one, other) -> Integer.compareUnsigned(other.creates(), one.creates()))
         .limit(limit)
-        .map(
-            node ->
-                new HighCounter(
-                    node.path(), Integer.toUnsignedLong(node.creates()), isPublic(node, schemes)))
+        .map(node ->
+            new HighCounter(
+                node.path(), Integer.toUnsignedLong(node.creates()), isPublic(node, schemes)))
         .toList();
   }
 

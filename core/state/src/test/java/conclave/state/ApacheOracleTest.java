@@ -83,11 +83,10 @@ class ApacheOracleTest {
     out.writeInt(image.acls().size());
     image
         .acls()
-        .forEach(
-            (number, acl) -> {
-              out.writeLong(number);
-              Acl.writeList(out, acl);
-            });
+        .forEach((number, acl) -> {
+          out.writeLong(number);
+          Acl.writeList(out, acl);
+        });
     while (image.next(node -> node.write(out), 10)) {
       // The loop condition does the work.
     }
@@ -312,9 +311,8 @@ class ApacheOracleTest {
       List<Acl> acl = new ArrayList<>();
       theirs
           .getACL(path, null)
-          .forEach(
-              a ->
-                  acl.add(new Acl(a.getPerms(), new Id(a.getId().getScheme(), a.getId().getId()))));
+          .forEach(a ->
+              acl.add(new Acl(a.getPerms(), new Id(a.getId().getScheme(), a.getId().getId()))));
       assertThat(ours.acl(path)).as(path).isEqualTo(acl);
     }
     assertThat(theirs.getNodeCount()).isEqualTo(count + 1);

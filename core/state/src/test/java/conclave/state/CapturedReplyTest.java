@@ -66,16 +66,15 @@ class CapturedReplyTest {
     List.of("/a/e", "/a/parent/ü", "/a/parent").forEach(h::delete);
     h.create("/a/new");
 
-    expected.forEach(
-        (reply, bytes) -> {
-          JuteWriter out = new JuteWriter();
-          while (reply.remainingBytes() > 0) {
-            int before = out.length();
-            reply.write(out, pieceBytes);
-            assertThat(out.length() - before).isLessThan(pieceBytes + Stat.LENGTH);
-          }
-          assertThat(out.toByteArray()).isEqualTo(bytes);
-        });
+    expected.forEach((reply, bytes) -> {
+      JuteWriter out = new JuteWriter();
+      while (reply.remainingBytes() > 0) {
+        int before = out.length();
+        reply.write(out, pieceBytes);
+        assertThat(out.length() - before).isLessThan(pieceBytes + Stat.LENGTH);
+      }
+      assertThat(out.toByteArray()).isEqualTo(bytes);
+    });
   }
 
   @Test

@@ -64,12 +64,10 @@ class HashTablesTest {
     List<String> paths = new ArrayList<>(List.of("", "/p"));
     IntStream.range(0, children).forEach(i -> paths.add("/p/" + i));
     Harness server = new Harness(load(paths));
-    return cpuNanos(
-        () ->
-            IntStream.range(0, 1000)
-                .forEach(
-                    i ->
-                        server.read(new Request.GetChildrenPage("/p", false, "" + i, 100, false))));
+    return cpuNanos(() ->
+        IntStream.range(0, 1000)
+            .forEach(
+                i -> server.read(new Request.GetChildrenPage("/p", false, "" + i, 100, false))));
   }
 
   @Test

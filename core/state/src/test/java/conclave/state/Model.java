@@ -350,22 +350,21 @@ final class Model {
   /** The whole state as text for comparisons. */
   Map<String, String> image() {
     Map<String, String> image = new TreeMap<>();
-    nodes.forEach(
-        (path, n) ->
-            image.put(
-                path,
-                Arrays.toString(n.data)
-                    + n.acl
-                    + new StoredStat(
-                        n.czxid,
-                        n.mzxid,
-                        n.ctimeMs,
-                        n.mtimeMs,
-                        n.version,
-                        n.creates,
-                        n.aversion,
-                        n.owner,
-                        n.pzxid)));
+    nodes.forEach((path, n) ->
+        image.put(
+            path,
+            Arrays.toString(n.data)
+                + n.acl
+                + new StoredStat(
+                    n.czxid,
+                    n.mzxid,
+                    n.ctimeMs,
+                    n.mtimeMs,
+                    n.version,
+                    n.creates,
+                    n.aversion,
+                    n.owner,
+                    n.pzxid)));
     sessions.forEach((id, timeout) -> image.put("session " + id, timeout.toString()));
     return image;
   }

@@ -87,11 +87,10 @@ class SnapshotTest {
     List<LongSupplier> started = new ArrayList<>();
     Restore restore =
         StateMachine.restore(StateConfig.DEFAULT, Notices.NONE)
-            .computingBy(
-                batch -> {
-                  started.add(batch);
-                  return batch;
-                });
+            .computingBy(batch -> {
+              started.add(batch);
+              return batch;
+            });
 
     StateMachine loaded = Images.reload(h.state, restore);
 

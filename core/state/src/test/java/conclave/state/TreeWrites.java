@@ -24,12 +24,11 @@ enum TreeWrites {
   CHANGED_ACLS(i -> List.of(create(name(i), 0), new Request.SetAcl(name(i), acl(i, 3), -1))),
   EPHEMERALS(i -> List.of(create(OpCode.CREATE, name(i), 0, CreateMode.EPHEMERAL))),
   CONTAINERS(i -> List.of(create(OpCode.CREATE_CONTAINER, name(i), 0, CreateMode.CONTAINER))),
-  MULTIS(
-      i ->
-          List.of(
-              create(name(i), 0),
-              new Request.Multi(
-                  IntStream.range(0, 50).mapToObj(n -> create(name(i) + "/" + n, 0)).toList())));
+  MULTIS(i ->
+      List.of(
+          create(name(i), 0),
+          new Request.Multi(
+              IntStream.range(0, 50).mapToObj(n -> create(name(i) + "/" + n, 0)).toList())));
 
   private final IntFunction<List<Request>> requests;
 
@@ -61,10 +60,8 @@ enum TreeWrites {
   /** With strings of its own, as when it is read from a client. */
   private static List<Acl> acl(int number, int entries) {
     return IntStream.range(0, entries)
-        .mapToObj(
-            n ->
-                new Acl(
-                    Acl.ALL, new Id(new String("digest".toCharArray()), "u" + n + ":" + number)))
+        .mapToObj(n ->
+            new Acl(Acl.ALL, new Id(new String("digest".toCharArray()), "u" + n + ":" + number)))
         .toList();
   }
 }

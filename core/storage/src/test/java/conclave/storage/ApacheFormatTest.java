@@ -75,13 +75,12 @@ class ApacheFormatTest {
 
   static Stream<Settings> allSettings() {
     return Stream.of(Compression.values())
-        .flatMap(
-            packed ->
-                Stream.of(
-                    new Settings(packed, true, true),
-                    new Settings(packed, true, false),
-                    new Settings(packed, false, true),
-                    new Settings(packed, false, false)));
+        .flatMap(packed ->
+            Stream.of(
+                new Settings(packed, true, true),
+                new Settings(packed, true, false),
+                new Settings(packed, false, true),
+                new Settings(packed, false, false)));
   }
 
   private Settings settings = Settings.DEFAULT;

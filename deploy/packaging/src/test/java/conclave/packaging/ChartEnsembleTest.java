@@ -170,11 +170,11 @@ class ChartEnsembleTest {
         release
             .run(
                 """
-        pod='pod -l app.kubernetes.io/component=membership'
-        kubectl wait $pod --for create --timeout 2m >/dev/null
-        kubectl wait $pod --for condition=Ready --timeout 2m >/dev/null
-        kubectl get $pod -o 'jsonpath={.items[0].status.containerStatuses[0].containerID}'
-        """)
+                pod='pod -l app.kubernetes.io/component=membership'
+                kubectl wait $pod --for create --timeout 2m >/dev/null
+                kubectl wait $pod --for condition=Ready --timeout 2m >/dev/null
+                kubectl get $pod -o 'jsonpath={.items[0].status.containerStatuses[0].containerID}'
+                """)
             .replace("containerd://", "");
     release.run("ctr --namespace k8s.io tasks pause " + job);
     release.run("helm upgrade conclave \"$CHART\" -f values.yaml");

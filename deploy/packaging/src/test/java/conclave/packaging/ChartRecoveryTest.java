@@ -264,16 +264,16 @@ class ChartRecoveryTest extends ChartFixture {
   /** Returns the configuration of one of three members on the loopback address. */
   private static String members(Object dataDir, int pod) {
     return """
-        dataDir=%s
-        clientPort=218%d
-        tickTime=2000
-        initLimit=10
-        syncLimit=5
-        admin.enableServer=false
-        server.1=127.0.0.1:2881:3881
-        server.2=127.0.0.1:2882:3882
-        server.3=127.0.0.1:2883:3883
-        """
+    dataDir=%s
+    clientPort=218%d
+    tickTime=2000
+    initLimit=10
+    syncLimit=5
+    admin.enableServer=false
+    server.1=127.0.0.1:2881:3881
+    server.2=127.0.0.1:2882:3882
+    server.3=127.0.0.1:2883:3883
+    """
         .formatted(dataDir, pod);
   }
 

@@ -459,14 +459,13 @@ class ChartTest {
     Map<Object, Object> spec = new HashMap<>((Map<?, ?>) at(workload, "spec.template.spec"));
     List<Object> volumes = new ArrayList<>(list(spec, "volumes"));
     list(workload, "spec.volumeClaimTemplates")
-        .forEach(
-            claim ->
-                volumes.add(
-                    Map.of(
-                        "name",
-                        text(claim, "metadata.name"),
-                        "persistentVolumeClaim",
-                        Map.of("claimName", "a"))));
+        .forEach(claim ->
+            volumes.add(
+                Map.of(
+                    "name",
+                    text(claim, "metadata.name"),
+                    "persistentVolumeClaim",
+                    Map.of("claimName", "a"))));
     spec.put("volumes", volumes);
     var answer =
         api.send(

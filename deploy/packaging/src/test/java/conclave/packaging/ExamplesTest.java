@@ -328,12 +328,11 @@ class ExamplesTest {
               files.filter(
                   file -> file.getParent().endsWith("example") && Files.isRegularFile(file)))
           .hasSizeGreaterThan(STORIES.size())
-          .allSatisfy(
-              file -> {
-                String source = Files.readString(file);
-                String fromStory = source.substring(source.indexOf("\n  public static void main"));
-                assertThat(fromStory).doesNotContain("\n  static ", "\n  record ");
-              });
+          .allSatisfy(file -> {
+            String source = Files.readString(file);
+            String fromStory = source.substring(source.indexOf("\n  public static void main"));
+            assertThat(fromStory).doesNotContain("\n  static ", "\n  record ");
+          });
     }
   }
 

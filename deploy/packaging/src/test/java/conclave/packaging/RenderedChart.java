@@ -44,9 +44,8 @@ record RenderedChart(String yaml) {
 
   Object object(String kind, String namePattern) {
     return Documents.parse(yaml).stream()
-        .filter(
-            each ->
-                text(each, "kind").equals(kind) && text(each, "metadata.name").matches(namePattern))
+        .filter(each ->
+            text(each, "kind").equals(kind) && text(each, "metadata.name").matches(namePattern))
         .findFirst()
         .orElseThrow();
   }
@@ -79,11 +78,10 @@ record RenderedChart(String yaml) {
     }
     List<String> arguments =
         list(container, "args").stream()
-            .map(
-                word ->
-                    Pattern.compile("\\$\\((\\w+)\\)")
-                        .matcher((String) word)
-                        .replaceAll(name -> variables.get(name.group(1))))
+            .map(word ->
+                Pattern.compile("\\$\\((\\w+)\\)")
+                    .matcher((String) word)
+                    .replaceAll(name -> variables.get(name.group(1))))
             .toList();
     return engine.run(new Container.Spec(host, variables, mounts, arguments));
   }

@@ -77,12 +77,11 @@ public final class Backoff {
       return over;
     }
     Registration session =
-        client.onSession(
-            event -> {
-              if (client.isEnded()) {
-                over.complete(null);
-              }
-            });
+        client.onSession(event -> {
+          if (client.isEnded()) {
+            over.complete(null);
+          }
+        });
     over.whenComplete((done, failure) -> session.close());
     try {
       client.schedule(() -> over.complete(null), time);

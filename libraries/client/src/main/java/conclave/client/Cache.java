@@ -119,13 +119,12 @@ public final class Cache implements AutoCloseable {
   public CompletableFuture<Cache> start() {
     client
         .executor()
-        .execute(
-            () -> {
-              if (!started) {
-                started = true;
-                setWatch();
-              }
-            });
+        .execute(() -> {
+          if (!started) {
+            started = true;
+            setWatch();
+          }
+        });
     return loaded.copy();
   }
 
@@ -164,15 +163,14 @@ public final class Cache implements AutoCloseable {
   public void close() {
     client
         .executor()
-        .execute(
-            () -> {
-              closed = true;
-              loaded.completeExceptionally(new CancellationException("the cache was closed"));
-              Registration current = registration;
-              if (current != null) {
-                current.close();
-              }
-            });
+        .execute(() -> {
+          closed = true;
+          loaded.completeExceptionally(new CancellationException("the cache was closed"));
+          Registration current = registration;
+          if (current != null) {
+            current.close();
+          }
+        });
   }
 
   private void setWatch() {

@@ -148,22 +148,20 @@ public final class ConclaveClient implements AutoCloseable {
     CompletableFuture<ConclaveClient> connecting = client.newFuture();
     session
         .start()
-        .whenComplete(
-            (started, failure) -> {
-              if (failure == null) {
-                connecting.complete(client);
-              } else {
-                connecting.completeExceptionally(failure);
-              }
-            });
-    connecting.whenComplete(
-        (connected, failure) -> {
-          if (failure != null) {
-            // The connection attempt was cancelled or timed out, and no caller has the client to
-            // close it.
-            session.close();
+        .whenComplete((started, failure) -> {
+          if (failure == null) {
+            connecting.complete(client);
+          } else {
+            connecting.completeExceptionally(failure);
           }
         });
+    connecting.whenComplete((connected, failure) -> {
+      if (failure != null) {
+        // The connection attempt was cancelled or timed out, and no caller has the client to
+        // close it.
+        session.close();
+      }
+    });
     return connecting;
   }
 
@@ -368,17 +366,16 @@ public final class ConclaveClient implements AutoCloseable {
    * later requests fail; immediately if it has ended already. Runs as {@link #onSession} does.
    */
   public Registration onEnd(Consumer<SessionEndedException> listener) {
-    return onSession(
-        event -> {
-          SessionState state = event.state();
-          boolean isLast =
-              state == SessionState.CLOSED
-                  || state == SessionState.AUTH_FAILED
-                  || state == SessionState.LOST && !options.renewSession();
-          if (isLast) {
-            listener.accept(new SessionEndedException(state));
-          }
-        });
+    return onSession(event -> {
+      SessionState state = event.state();
+      boolean isLast =
+          state == SessionState.CLOSED
+              || state == SessionState.AUTH_FAILED
+              || state == SessionState.LOST && !options.renewSession();
+      if (isLast) {
+        listener.accept(new SessionEndedException(state));
+      }
+    });
   }
 
   /**
@@ -724,12 +721,11 @@ public final class ConclaveClient implements AutoCloseable {
     }
     ConclaveClient bound = withOneDeadline();
     return submit(request, answer -> answer)
-        .thenCompose(
-            answer ->
-                answer.body() instanceof Reply.OfPath
-                        || answer.header().err() == ErrorCode.UNIMPLEMENTED.code()
-                    ? new EmulatedTransaction(bound, ops).commit()
-                    : CompletableFuture.completedFuture(outcomeOf(ops, answer)));
+        .thenCompose(answer ->
+            answer.body() instanceof Reply.OfPath
+                    || answer.header().err() == ErrorCode.UNIMPLEMENTED.code()
+                ? new EmulatedTransaction(bound, ops).commit()
+                : CompletableFuture.completedFuture(outcomeOf(ops, answer)));
   }
 
   private TransactionOutcome outcomeOf(List<Request> ops, Answer answer) {

@@ -187,13 +187,12 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
 
   /** Reports that a reply says that the session has expired. From any thread. */
   void expireSoon() {
-    keeper.execute(
-        () -> {
-          // Otherwise the next server reports the expiry.
-          if (isUsable) {
-            keeper.lose(EXPIRED);
-          }
-        });
+    keeper.execute(() -> {
+      // Otherwise the next server reports the expiry.
+      if (isUsable) {
+        keeper.lose(EXPIRED);
+      }
+    });
   }
 
   /** Reports whether the server has Conclave's extensions. From any thread. */
@@ -506,11 +505,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameSpli
    * Logs in before any other request, so that the server checks permissions for the right client.
    */
   private void beginSasl(SaslOptions sasl) {
-    loginStep(
-        () -> {
-          SaslLogin login = SaslLogin.begin(sasl, server.getHostString());
-          return new LoginStep(login, login.firstToken());
-        });
+    loginStep(() -> {
+      SaslLogin login = SaslLogin.begin(sasl, server.getHostString());
+      return new LoginStep(login, login.firstToken());
+    });
   }
 
   /**

@@ -64,14 +64,13 @@ final class ConnectionOutput {
   private void writeQueued(byte[] bytes) {
     channel
         .writeAndFlush(Unpooled.wrappedBuffer(bytes))
-        .addListener(
-            done -> {
-              if (done.isSuccess()) {
-                written();
-              } else {
-                fail(done.cause());
-              }
-            });
+        .addListener(done -> {
+          if (done.isSuccess()) {
+            written();
+          } else {
+            fail(done.cause());
+          }
+        });
   }
 
   private synchronized void written() {

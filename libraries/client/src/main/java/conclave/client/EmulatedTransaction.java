@@ -47,11 +47,10 @@ final class EmulatedTransaction {
     List<CompletableFuture<List<Request>>> guesses =
         IntStream.range(0, ops.size()).mapToObj(this::guess).toList();
     return CompletableFuture.allOf(guesses.toArray(CompletableFuture<?>[]::new))
-        .thenCompose(
-            read -> {
-              guesses.forEach(guess -> replacements.add(guess.join()));
-              return attempt();
-            });
+        .thenCompose(read -> {
+          guesses.forEach(guess -> replacements.add(guess.join()));
+          return attempt();
+        });
   }
 
   private CompletableFuture<List<Request>> guess(int index) {
@@ -107,33 +106,31 @@ final class EmulatedTransaction {
     return server
         .listings()
         .descendants(top, Math.min(op.limit(), MAX_REMOVAL_BYTES / DELETE_BYTES))
-        .thenApply(
-            listed -> {
-              TreeSet<String> paths = new TreeSet<>(listed.value().orElse(List.of()));
-              earlier.stream()
-                  .filter(other -> other.op().createsZnode() && pathOf(other).startsWith(top + "/"))
-                  .forEach(other -> paths.add(pathOf(other)));
-              if (paths.size() >= op.limit()
-                  || paths.stream().mapToLong(path -> DELETE_BYTES + TxnLength.of(path)).sum()
-                      > MAX_REMOVAL_BYTES) {
-                // The server refuses the remaining delete with NOT_EMPTY.
-                paths.clear();
-              }
-              paths.add(top);
-              return paths.descendingSet().stream()
-                  .<Request>map(path -> new Request.Delete(path, ANY))
-                  .toList();
-            });
+        .thenApply(listed -> {
+          TreeSet<String> paths = new TreeSet<>(listed.value().orElse(List.of()));
+          earlier.stream()
+              .filter(other -> other.op().createsZnode() && pathOf(other).startsWith(top + "/"))
+              .forEach(other -> paths.add(pathOf(other)));
+          if (paths.size() >= op.limit()
+              || paths.stream().mapToLong(path -> DELETE_BYTES + TxnLength.of(path)).sum()
+                  > MAX_REMOVAL_BYTES) {
+            // The server refuses the remaining delete with NOT_EMPTY.
+            paths.clear();
+          }
+          paths.add(top);
+          return paths.descendingSet().stream()
+              .<Request>map(path -> new Request.Delete(path, ANY))
+              .toList();
+        });
   }
 
   private CompletableFuture<TransactionOutcome> attempt() {
     return client
         .commit(replacements.stream().flatMap(List::stream).toList())
-        .thenCompose(
-            outcome ->
-                outcome instanceof TransactionOutcome.RolledBack refused
-                    ? retryOrReport(refused)
-                    : CompletableFuture.completedFuture(committed(outcome.orThrow())));
+        .thenCompose(outcome ->
+            outcome instanceof TransactionOutcome.RolledBack refused
+                ? retryOrReport(refused)
+                : CompletableFuture.completedFuture(committed(outcome.orThrow())));
   }
 
   private CompletableFuture<TransactionOutcome> retryOrReport(

@@ -47,13 +47,12 @@ final class GuardedCreate {
   private CompletableFuture<Outcome<Created>> run(int attempt) {
     return client
         .create(path, data, mode, acl)
-        .exceptionallyCompose(
-            failure -> {
-              Throwable cause = ConclaveException.causeOf(failure);
-              return mayHaveBeenDone(cause)
-                  ? lookAfter(cause, attempt)
-                  : CompletableFuture.failedFuture(cause);
-            });
+        .exceptionallyCompose(failure -> {
+          Throwable cause = ConclaveException.causeOf(failure);
+          return mayHaveBeenDone(cause)
+              ? lookAfter(cause, attempt)
+              : CompletableFuture.failedFuture(cause);
+        });
   }
 
   private boolean mayHaveBeenDone(Throwable cause) {
@@ -66,16 +65,15 @@ final class GuardedCreate {
   /** The reply is lost, but the znode may have been created. */
   private CompletionStage<Outcome<Created>> lookAfter(Throwable lost, int attempt) {
     return findSurely(lost, 1)
-        .thenCompose(
-            found -> {
-              if (found.isPresent()) {
-                return CompletableFuture.completedFuture(new Outcome.Done<>(found.get()));
-              }
-              return lost instanceof TooLargeException
-                  ? CompletableFuture.failedFuture(lost)
-                  // The server may have closed the connection because of this request.
-                  : Backoff.pause(client, attempt - 1).thenCompose(paused -> run(attempt + 1));
-            });
+        .thenCompose(found -> {
+          if (found.isPresent()) {
+            return CompletableFuture.completedFuture(new Outcome.Done<>(found.get()));
+          }
+          return lost instanceof TooLargeException
+              ? CompletableFuture.failedFuture(lost)
+              // The server may have closed the connection because of this request.
+              : Backoff.pause(client, attempt - 1).thenCompose(paused -> run(attempt + 1));
+        });
   }
 
   /**
@@ -84,20 +82,19 @@ final class GuardedCreate {
    */
   private CompletableFuture<Optional<Created>> findSurely(Throwable lost, int attempt) {
     return find()
-        .exceptionallyCompose(
-            failure -> {
-              Throwable cause = ConclaveException.causeOf(failure);
-              if (Backoff.helps(cause) && !(cause instanceof DeadlineException)) {
-                return Backoff.pause(client, attempt)
-                    .thenCompose(paused -> findSurely(lost, attempt + 1));
-              }
-              if (cause instanceof SessionEndedException) {
-                return CompletableFuture.failedFuture(cause);
-              }
-              // Only the first failure says that the znode may have been created.
-              lost.addSuppressed(cause);
-              return CompletableFuture.failedFuture(lost);
-            });
+        .exceptionallyCompose(failure -> {
+          Throwable cause = ConclaveException.causeOf(failure);
+          if (Backoff.helps(cause) && !(cause instanceof DeadlineException)) {
+            return Backoff.pause(client, attempt)
+                .thenCompose(paused -> findSurely(lost, attempt + 1));
+          }
+          if (cause instanceof SessionEndedException) {
+            return CompletableFuture.failedFuture(cause);
+          }
+          // Only the first failure says that the znode may have been created.
+          lost.addSuppressed(cause);
+          return CompletableFuture.failedFuture(lost);
+        });
   }
 
   /** Looks for the mark. The server may lag behind the one that has created the znode. */
@@ -108,13 +105,12 @@ final class GuardedCreate {
     }
     return synced
         .thenCompose(done -> client.getChildren(parent))
-        .thenCompose(
-            children ->
-                children.value().map(Children::names).orElse(List.of()).stream()
-                    .filter(child -> child.startsWith(mark))
-                    .findFirst()
-                    .map(child -> stat(Paths.child(parent, child)))
-                    .orElse(CompletableFuture.completedFuture(Optional.empty())));
+        .thenCompose(children ->
+            children.value().map(Children::names).orElse(List.of()).stream()
+                .filter(child -> child.startsWith(mark))
+                .findFirst()
+                .map(child -> stat(Paths.child(parent, child)))
+                .orElse(CompletableFuture.completedFuture(Optional.empty())));
   }
 
   private CompletableFuture<Optional<Created>> stat(String path) {

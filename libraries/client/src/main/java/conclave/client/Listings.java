@@ -122,12 +122,11 @@ public final class Listings {
     }
     return Steps.readEach(
             next, path -> Steps.ifPermitted(client.getChildren(path).thenApply(Outcome::value)))
-        .thenCompose(
-            lists -> {
-              found.addAll(lists.keySet());
-              lists.forEach((path, children) -> unread.addAll(pathsOf(path, children.names())));
-              return descend(found, unread, limit);
-            });
+        .thenCompose(lists -> {
+          found.addAll(lists.keySet());
+          lists.forEach((path, children) -> unread.addAll(pathsOf(path, children.names())));
+          return descend(found, unread, limit);
+        });
   }
 
   private static List<String> pathsOf(String parent, List<String> names) {

@@ -44,15 +44,13 @@ record Paging(ConclaveClient client, String path, int limit, boolean withStat) {
     List<String> rest = remaining.subList(names.size(), remaining.size());
     // Derived from a future of the client, which refuses to block its thread.
     return Backoff.pause(client, 0)
-        .thenCompose(
-            begun ->
-                Steps.readEach(
-                    withStat ? names : List.of(),
-                    name -> Steps.ifPermitted(client.exists(Paths.child(path, name)))))
-        .thenApply(
-            stats ->
-                new ChildPage(
-                    new Reply.OfPage(names, stats, parent, !rest.isEmpty()),
-                    () -> cut(rest, parent).thenApply(Outcome.Done::new)));
+        .thenCompose(begun ->
+            Steps.readEach(
+                withStat ? names : List.of(),
+                name -> Steps.ifPermitted(client.exists(Paths.child(path, name)))))
+        .thenApply(stats ->
+            new ChildPage(
+                new Reply.OfPage(names, stats, parent, !rest.isEmpty()),
+                () -> cut(rest, parent).thenApply(Outcome.Done::new)));
   }
 }

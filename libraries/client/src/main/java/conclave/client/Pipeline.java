@@ -143,19 +143,18 @@ final class Pipeline {
         PendingRequest.own(new Request.GetData(Extensions.PATH, false), 0);
     asking
         .future()
-        .whenComplete(
-            (answer, failure) -> {
-              extensions = answer == null ? Set.of() : Extensions.announcedBy(answer.body());
-              if (answer == null) {
-                return;
-              }
-              connection.identifiedSoon(!extensions.isEmpty());
-              // The server closes the connection after this refusal, which applies to any request.
-              if (next != null
-                  && answer.header().err() == ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH.code()) {
-                next.answered(answer.header(), answer.body());
-              }
-            });
+        .whenComplete((answer, failure) -> {
+          extensions = answer == null ? Set.of() : Extensions.announcedBy(answer.body());
+          if (answer == null) {
+            return;
+          }
+          connection.identifiedSoon(!extensions.isEmpty());
+          // The server closes the connection after this refusal, which applies to any request.
+          if (next != null
+              && answer.header().err() == ErrorCode.SESSION_CLOSED_REQUIRE_SASL_AUTH.code()) {
+            next.answered(answer.header(), answer.body());
+          }
+        });
     send(asking);
   }
 

@@ -44,12 +44,11 @@ final class QuorumProbe extends ChannelInboundHandlerAdapter {
                   }
                 })
             .connect(server)
-            .addListener(
-                done -> {
-                  if (!done.isSuccess()) {
-                    probe.answer.complete(false);
-                  }
-                })
+            .addListener(done -> {
+              if (!done.isSuccess()) {
+                probe.answer.complete(false);
+              }
+            })
             .channel();
     var giveUp =
         ports
@@ -58,11 +57,10 @@ final class QuorumProbe extends ChannelInboundHandlerAdapter {
                 () -> probe.answer.complete(false),
                 options.connectTimeoutMs(),
                 TimeUnit.MILLISECONDS);
-    probe.answer.whenComplete(
-        (is, failure) -> {
-          giveUp.cancel(false);
-          channel.close();
-        });
+    probe.answer.whenComplete((is, failure) -> {
+      giveUp.cancel(false);
+      channel.close();
+    });
     return probe.answer;
   }
 

@@ -75,14 +75,12 @@ public final class ReadBatch {
         .submit(
             client.pending(request, 0, null, null, answer -> complete(request, all, answer), all))
         .thenCompose(answered -> answered)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                all.forEach(
-                    part ->
-                        part.future().completeExceptionally(ConclaveException.causeOf(failure)));
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            all.forEach(
+                part -> part.future().completeExceptionally(ConclaveException.causeOf(failure)));
+          }
+        });
   }
 
   private CompletableFuture<Void> complete(

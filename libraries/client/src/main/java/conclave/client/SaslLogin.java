@@ -3,9 +3,9 @@ package conclave.client;
 import java.io.InterruptedIOException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Callable;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.Callback;
@@ -157,8 +157,7 @@ final class SaslLogin {
   }
 
   /** Kerberos takes its tickets from the subject of the running thread. */
-  private static <T> T as(Subject subject, Callable<T> action)
-      throws SaslException {
+  private static <T> T as(Subject subject, Callable<T> action) throws SaslException {
     try {
       return Subject.callAs(subject, action);
     } catch (CompletionException e) {

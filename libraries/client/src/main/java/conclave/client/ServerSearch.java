@@ -239,15 +239,14 @@ final class ServerSearch {
             return;
           }
           QuorumProbe.ask(ports, other, options)
-              .thenAccept(
-                  hasQuorum -> {
-                    if (hasQuorum && isConnected.getAsBoolean()) {
-                      servers.prefer(other);
-                      leave.accept(describe(other) + " has a quorum");
-                    } else {
-                      probeAfter(nextDelayMs, current, isConnected, leave);
-                    }
-                  });
+              .thenAccept(hasQuorum -> {
+                if (hasQuorum && isConnected.getAsBoolean()) {
+                  servers.prefer(other);
+                  leave.accept(describe(other) + " has a quorum");
+                } else {
+                  probeAfter(nextDelayMs, current, isConnected, leave);
+                }
+              });
         },
         delayMs,
         TimeUnit.MILLISECONDS);

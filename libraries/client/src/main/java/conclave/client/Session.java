@@ -167,16 +167,15 @@ final class Session {
   Registration listen(Consumer<SessionEvent> listener) {
     Object key = new Object();
     AtomicBoolean listens = new AtomicBoolean(true);
-    execute(
-        () -> {
-          // The registration may be closed already.
-          if (listens.get()) {
-            if (!over) {
-              listeners.put(key, listener);
-            }
-            UserCode.notify(listener, new SessionEvent(view.state(), view.id()));
-          }
-        });
+    execute(() -> {
+      // The registration may be closed already.
+      if (listens.get()) {
+        if (!over) {
+          listeners.put(key, listener);
+        }
+        UserCode.notify(listener, new SessionEvent(view.state(), view.id()));
+      }
+    });
     return () -> {
       listens.set(false);
       executeOrRun(() -> listeners.remove(key));
@@ -196,12 +195,11 @@ final class Session {
   private Registration register(Map<Object, Runnable> tasks, Runnable task) {
     Object key = new Object();
     AtomicBoolean wanted = new AtomicBoolean(true);
-    executeOrRun(
-        () -> {
-          if (wanted.get() && !isOver()) {
-            tasks.put(key, task);
-          }
-        });
+    executeOrRun(() -> {
+      if (wanted.get() && !isOver()) {
+        tasks.put(key, task);
+      }
+    });
     return () -> {
       wanted.set(false);
       executeOrRun(() -> tasks.remove(key));
@@ -217,30 +215,27 @@ final class Session {
   /** Ends the session, and closes it at the server if one can be reached. From any thread. */
   void close() {
     keeper.execute(() -> keeper.closeAtTheLatestIn(LEAVING_MS + options.connectTimeoutMs()));
-    execute(
-        () -> {
-          List.copyOf(leaveOnClose.values()).forEach(UserCode::run);
-          leaveOnClose.clear();
-          if (leavingRecipes == 0 || view.state() == SessionState.LOST || isOver()) {
-            beginClose();
-          } else if (!closesAfterLeaving) {
-            closesAfterLeaving = true;
-            loop.schedule(this::beginClose, LEAVING_MS, TimeUnit.MILLISECONDS);
-          }
-        });
+    execute(() -> {
+      List.copyOf(leaveOnClose.values()).forEach(UserCode::run);
+      leaveOnClose.clear();
+      if (leavingRecipes == 0 || view.state() == SessionState.LOST || isOver()) {
+        beginClose();
+      } else if (!closesAfterLeaving) {
+        closesAfterLeaving = true;
+        loop.schedule(this::beginClose, LEAVING_MS, TimeUnit.MILLISECONDS);
+      }
+    });
   }
 
   /** Lets {@link #close} wait for a recipe that leaves. From any thread. */
   void delayClose(CompletionStage<?> leaving) {
     executeOrRun(() -> leavingRecipes++);
-    leaving.whenComplete(
-        (left, failure) ->
-            execute(
-                () -> {
-                  if (--leavingRecipes == 0 && closesAfterLeaving) {
-                    beginClose();
-                  }
-                }));
+    leaving.whenComplete((left, failure) ->
+        execute(() -> {
+          if (--leavingRecipes == 0 && closesAfterLeaving) {
+            beginClose();
+          }
+        }));
   }
 
   /** Removes a one-shot watch whose event is no longer wanted. From any thread. */

@@ -210,12 +210,11 @@ final class SessionKeeper implements ServerSearch.Owner {
         execute(() -> attempt.connectFailed(connecting.cause()));
         return;
       }
-      connecting.addListener(
-          done -> {
-            if (!done.isSuccess()) {
-              attempt.connectFailed(done.cause());
-            }
-          });
+      connecting.addListener(done -> {
+        if (!done.isSuccess()) {
+          attempt.connectFailed(done.cause());
+        }
+      });
     } catch (Throwable e) {
       connection = null;
       throw e;
@@ -327,13 +326,12 @@ final class SessionKeeper implements ServerSearch.Owner {
     hasForgottenPosition = false;
     queuedConnections.incrementAndGet();
     which.deliverTo(this::report, session::received);
-    report(
-        () -> {
-          if (queuedConnections.getAndDecrement() == MAX_QUEUED_CONNECTIONS) {
-            execute(search::next);
-          }
-          session.connected(which, now, hasForgotten);
-        });
+    report(() -> {
+      if (queuedConnections.getAndDecrement() == MAX_QUEUED_CONNECTIONS) {
+        execute(search::next);
+      }
+      session.connected(which, now, hasForgotten);
+    });
   }
 
   /** The server has refused the credentials, and would refuse them again. */

@@ -17,12 +17,11 @@ final class Steps {
   /** Continues with the result, or passes the refusal on. */
   static <T, R> CompletableFuture<Outcome<R>> ifDone(
       CompletableFuture<Outcome<T>> first, Function<T, CompletableFuture<R>> next) {
-    return first.thenCompose(
-        outcome ->
-            outcome instanceof Outcome.Refused<T> refused
-                ? CompletableFuture.<Outcome<R>>completedFuture(
-                    new Outcome.Refused<>(refused.refusal(), refused.op(), refused.path()))
-                : next.apply(outcome.orThrow()).<Outcome<R>>thenApply(Outcome.Done::new));
+    return first.thenCompose(outcome ->
+        outcome instanceof Outcome.Refused<T> refused
+            ? CompletableFuture.<Outcome<R>>completedFuture(
+                new Outcome.Refused<>(refused.refusal(), refused.op(), refused.path()))
+            : next.apply(outcome.orThrow()).<Outcome<R>>thenApply(Outcome.Done::new));
   }
 
   /**
@@ -46,23 +45,21 @@ final class Steps {
       Function<String, CompletableFuture<Optional<T>>> read) {
     List<CompletableFuture<Optional<T>>> answers = names.stream().map(read).toList();
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            done -> {
-              for (int i = 0; i < names.size(); i++) {
-                String name = names.get(i);
-                answers.get(i).join().ifPresent(value -> found.put(name, value));
-              }
-              return found;
-            });
+        .thenApply(done -> {
+          for (int i = 0; i < names.size(); i++) {
+            String name = names.get(i);
+            answers.get(i).join().ifPresent(value -> found.put(name, value));
+          }
+          return found;
+        });
   }
 
   /** Treats a znode that the client may not read as missing. */
   static <T> CompletableFuture<Optional<T>> ifPermitted(CompletableFuture<Optional<T>> read) {
-    return read.exceptionallyCompose(
-        failure ->
-            ConclaveException.causeOf(failure) instanceof RefusedException refused
-                    && refused.error() == ErrorCode.NO_AUTH
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : CompletableFuture.failedFuture(failure));
+    return read.exceptionallyCompose(failure ->
+        ConclaveException.causeOf(failure) instanceof RefusedException refused
+                && refused.error() == ErrorCode.NO_AUTH
+            ? CompletableFuture.completedFuture(Optional.empty())
+            : CompletableFuture.failedFuture(failure));
   }
 }

@@ -48,14 +48,12 @@ final class Subtrees {
       int failures) {
     return create
         .apply(client)
-        .thenCompose(
-            outcome ->
-                outcome.was(Refusal.NO_NODE) && failures < Backoff.MOST_ATTEMPTS
-                    ? ensureParent(client, path)
-                        .thenCompose(made -> Backoff.pause(client, failures))
-                        .thenCompose(
-                            paused -> createWithParents(client, path, create, failures + 1))
-                    : CompletableFuture.completedFuture(outcome));
+        .thenCompose(outcome ->
+            outcome.was(Refusal.NO_NODE) && failures < Backoff.MOST_ATTEMPTS
+                ? ensureParent(client, path)
+                    .thenCompose(made -> Backoff.pause(client, failures))
+                    .thenCompose(paused -> createWithParents(client, path, create, failures + 1))
+                : CompletableFuture.completedFuture(outcome));
   }
 
   private static CompletableFuture<Void> ensureParent(ConclaveClient client, String path) {
@@ -86,11 +84,10 @@ final class Subtrees {
     }
     return client
         .exists(path)
-        .thenCompose(
-            stat ->
-                stat.isPresent()
-                    ? keep(client, path, kind, stat.get(), failures)
-                    : make(client, path, kind, failures))
+        .thenCompose(stat ->
+            stat.isPresent()
+                ? keep(client, path, kind, stat.get(), failures)
+                : make(client, path, kind, failures))
         .thenApply(made -> null);
   }
 
@@ -103,26 +100,23 @@ final class Subtrees {
     }
     return client
         .getAcl(path)
-        .thenCompose(
-            acl ->
-                Acl.hasDisposable(acl.value().orElse(List.of()))
-                    ? client
-                        .setAcl(path, Acl.permanent(acl.orThrow()), 0)
-                        .thenApply(set -> set.was(Refusal.NO_NODE))
-                    : CompletableFuture.completedFuture(acl.was(Refusal.NO_NODE)))
-        .exceptionallyCompose(
-            failure -> {
-              Throwable cause = ConclaveException.causeOf(failure);
-              // A client without the permission still has the znode that it has asked for.
-              return cause instanceof RefusedException || cause instanceof ConnectionLostException
-                  ? CompletableFuture.completedFuture(cause instanceof ConnectionLostException)
-                  : CompletableFuture.failedFuture(cause);
-            })
-        .thenCompose(
-            isInDoubt ->
-                isInDoubt
-                    ? ensureAgain(client, path, kind, failures)
-                    : CompletableFuture.<Void>completedFuture(null));
+        .thenCompose(acl ->
+            Acl.hasDisposable(acl.value().orElse(List.of()))
+                ? client
+                    .setAcl(path, Acl.permanent(acl.orThrow()), 0)
+                    .thenApply(set -> set.was(Refusal.NO_NODE))
+                : CompletableFuture.completedFuture(acl.was(Refusal.NO_NODE)))
+        .exceptionallyCompose(failure -> {
+          Throwable cause = ConclaveException.causeOf(failure);
+          // A client without the permission still has the znode that it has asked for.
+          return cause instanceof RefusedException || cause instanceof ConnectionLostException
+              ? CompletableFuture.completedFuture(cause instanceof ConnectionLostException)
+              : CompletableFuture.failedFuture(cause);
+        })
+        .thenCompose(isInDoubt ->
+            isInDoubt
+                ? ensureAgain(client, path, kind, failures)
+                : CompletableFuture.<Void>completedFuture(null));
   }
 
   private static CompletableFuture<Void> ensureAgain(
@@ -139,35 +133,34 @@ final class Subtrees {
     }
     return client
         .create(path, null, kind.isContainer() ? CreateMode.CONTAINER : CreateMode.PERSISTENT, acl)
-        .handle(
-            (outcome, failure) -> {
-              if (outcome != null) {
-                if (outcome.was(Refusal.NODE_EXISTS)
-                    && kind == Kind.PERSISTENT
-                    && failures < Backoff.MOST_ATTEMPTS) {
-                  // A lock may have created it meanwhile.
-                  return ensure(client, path, kind, failures + 1);
-                }
-                String parent = Paths.parent(path);
-                return outcome.was(Refusal.NO_NODE) && failures < Backoff.MOST_ATTEMPTS
-                    ? ensure(client, parent, kind.ofParents(), 0)
-                        .thenCompose(made -> Backoff.pause(client, failures))
-                        .thenCompose(paused -> ensure(client, path, kind, failures + 1))
-                    : done(outcome);
-              }
-              Throwable cause = ConclaveException.causeOf(failure);
-              if (cause instanceof ConnectionLostException) {
-                // The reply is lost, but the next attempt checks whether the znode exists.
-                return ensureAgain(client, path, kind, failures);
-              }
-              boolean noContainers =
-                  cause instanceof RefusedException refused
-                      && refused.error() == ErrorCode.UNIMPLEMENTED;
-              if (kind.isContainer() && noContainers) {
-                return ensure(client, path, Kind.PERSISTENT, 0);
-              }
-              return CompletableFuture.<Void>failedFuture(cause);
-            })
+        .handle((outcome, failure) -> {
+          if (outcome != null) {
+            if (outcome.was(Refusal.NODE_EXISTS)
+                && kind == Kind.PERSISTENT
+                && failures < Backoff.MOST_ATTEMPTS) {
+              // A lock may have created it meanwhile.
+              return ensure(client, path, kind, failures + 1);
+            }
+            String parent = Paths.parent(path);
+            return outcome.was(Refusal.NO_NODE) && failures < Backoff.MOST_ATTEMPTS
+                ? ensure(client, parent, kind.ofParents(), 0)
+                    .thenCompose(made -> Backoff.pause(client, failures))
+                    .thenCompose(paused -> ensure(client, path, kind, failures + 1))
+                : done(outcome);
+          }
+          Throwable cause = ConclaveException.causeOf(failure);
+          if (cause instanceof ConnectionLostException) {
+            // The reply is lost, but the next attempt checks whether the znode exists.
+            return ensureAgain(client, path, kind, failures);
+          }
+          boolean noContainers =
+              cause instanceof RefusedException refused
+                  && refused.error() == ErrorCode.UNIMPLEMENTED;
+          if (kind.isContainer() && noContainers) {
+            return ensure(client, path, Kind.PERSISTENT, 0);
+          }
+          return CompletableFuture.<Void>failedFuture(cause);
+        })
         .thenCompose(next -> next);
   }
 
@@ -201,11 +194,10 @@ final class Subtrees {
         bound
             .sync(path)
             .thenCombine(bound.exists(path), (synced, stat) -> stat)
-            .thenCompose(
-                stat ->
-                    stat.isPresent() && stat.get().czxid() == czxid
-                        ? deleteVersion(bound, path, czxid, stat.get().version(), attempt)
-                        : CompletableFuture.<Void>completedFuture(null));
+            .thenCompose(stat ->
+                stat.isPresent() && stat.get().czxid() == czxid
+                    ? deleteVersion(bound, path, czxid, stat.get().version(), attempt)
+                    : CompletableFuture.<Void>completedFuture(null));
     return orAgain(bound, attempt, deleted, () -> deleteSurely(bound, path, czxid, attempt + 1));
   }
 
@@ -213,14 +205,13 @@ final class Subtrees {
       ConclaveClient bound, String path, long czxid, int version, int attempt) {
     return bound
         .delete(path, version)
-        .thenCompose(
-            outcome -> {
-              if (outcome.was(Refusal.BAD_VERSION)) {
-                return deleteSurely(bound, path, czxid, attempt);
-              }
-              outcome.orNullIf(Refusal.NO_NODE);
-              return CompletableFuture.<Void>completedFuture(null);
-            });
+        .thenCompose(outcome -> {
+          if (outcome.was(Refusal.BAD_VERSION)) {
+            return deleteSurely(bound, path, czxid, attempt);
+          }
+          outcome.orNullIf(Refusal.NO_NODE);
+          return CompletableFuture.<Void>completedFuture(null);
+        });
   }
 
   private static CompletableFuture<Void> orAgain(
@@ -228,13 +219,12 @@ final class Subtrees {
       int attempt,
       CompletableFuture<Void> tried,
       Supplier<CompletableFuture<Void>> again) {
-    return tried.exceptionallyCompose(
-        failure -> {
-          Throwable cause = ConclaveException.causeOf(failure);
-          return Backoff.helps(cause)
-              ? Backoff.pause(client, attempt).thenCompose(paused -> again.get())
-              : CompletableFuture.failedFuture(cause);
-        });
+    return tried.exceptionallyCompose(failure -> {
+      Throwable cause = ConclaveException.causeOf(failure);
+      return Backoff.helps(cause)
+          ? Backoff.pause(client, attempt).thenCompose(paused -> again.get())
+          : CompletableFuture.failedFuture(cause);
+    });
   }
 
   static CompletableFuture<Void> delete(ConclaveClient client, String path) {
@@ -254,27 +244,24 @@ final class Subtrees {
       ConclaveClient client, String path, int conflicts, int emptyLists) {
     return client
         .delete(path, ConclaveClient.ANY_VERSION)
-        .thenCompose(
-            outcome -> {
-              if (!outcome.was(Refusal.NOT_EMPTY)) {
-                outcome.orNullIf(Refusal.NO_NODE);
-                return CompletableFuture.<Void>completedFuture(null);
-              }
-              Duration pause =
-                  emptyLists == 0
-                      ? Backoff.afterConflict(client.runtime(), conflicts + 1)
-                      : Backoff.after(client.runtime(), emptyLists);
-              return Backoff.pause(client, pause)
-                  .thenCompose(paused -> client.getChildrenPage(path, "", PAGE_CHILDREN, false))
-                  .thenCompose(
-                      children -> {
-                        List<String> names =
-                            children.value().map(ChildPage::names).orElse(List.of());
-                        int empty = names.isEmpty() ? emptyLists + 1 : 0;
-                        return deletePages(client, path, children)
-                            .thenCompose(gone -> delete(client, path, conflicts + 1, empty));
-                      });
-            });
+        .thenCompose(outcome -> {
+          if (!outcome.was(Refusal.NOT_EMPTY)) {
+            outcome.orNullIf(Refusal.NO_NODE);
+            return CompletableFuture.<Void>completedFuture(null);
+          }
+          Duration pause =
+              emptyLists == 0
+                  ? Backoff.afterConflict(client.runtime(), conflicts + 1)
+                  : Backoff.after(client.runtime(), emptyLists);
+          return Backoff.pause(client, pause)
+              .thenCompose(paused -> client.getChildrenPage(path, "", PAGE_CHILDREN, false))
+              .thenCompose(children -> {
+                List<String> names = children.value().map(ChildPage::names).orElse(List.of());
+                int empty = names.isEmpty() ? emptyLists + 1 : 0;
+                return deletePages(client, path, children)
+                    .thenCompose(gone -> delete(client, path, conflicts + 1, empty));
+              });
+        });
   }
 
   private static CompletableFuture<Void> deletePages(

@@ -55,12 +55,11 @@ final class Tls {
     @Override
     public void channelActive(ChannelHandlerContext context) {
       tls.handshakeFuture()
-          .addListener(
-              handshake -> {
-                if (handshake.isSuccess()) {
-                  verify(context);
-                }
-              });
+          .addListener(handshake -> {
+            if (handshake.isSuccess()) {
+              verify(context);
+            }
+          });
     }
 
     private void verify(ChannelHandlerContext context) {

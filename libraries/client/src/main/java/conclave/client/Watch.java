@@ -79,12 +79,11 @@ public final class Watch<T> implements Flow.Publisher<T> {
             () -> first.completeExceptionally(new SessionEndedException(SessionState.CLOSED)));
     limit(first);
     CompletableFuture<Registration> started = first.thenApply(done -> following);
-    started.whenComplete(
-        (done, failure) -> {
-          if (failure != null) {
-            following.close();
-          }
-        });
+    started.whenComplete((done, failure) -> {
+      if (failure != null) {
+        following.close();
+      }
+    });
     return started;
   }
 

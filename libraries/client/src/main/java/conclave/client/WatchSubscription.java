@@ -52,12 +52,11 @@ final class WatchSubscription<T> implements Flow.Subscription, WatchListener {
   void start() {
     client
         .executor()
-        .execute(
-            () -> {
-              UserCode.run(() -> subscriber.onSubscribe(this));
-              clientEnd = client.onEnd(this::endWith);
-              setWatch();
-            });
+        .execute(() -> {
+          UserCode.run(() -> subscriber.onSubscribe(this));
+          clientEnd = client.onEnd(this::endWith);
+          setWatch();
+        });
   }
 
   private void setWatch() {
@@ -179,16 +178,14 @@ final class WatchSubscription<T> implements Flow.Subscription, WatchListener {
   public void request(long count) {
     client
         .executor()
-        .execute(
-            () -> {
-              if (count <= 0) {
-                endWith(
-                    new IllegalArgumentException("count=" + count + ", but must be at least 1"));
-              } else {
-                wanted = wanted + count < 0 ? Long.MAX_VALUE : wanted + count;
-                report();
-              }
-            });
+        .execute(() -> {
+          if (count <= 0) {
+            endWith(new IllegalArgumentException("count=" + count + ", but must be at least 1"));
+          } else {
+            wanted = wanted + count < 0 ? Long.MAX_VALUE : wanted + count;
+            report();
+          }
+        });
   }
 
   @Override

@@ -170,15 +170,14 @@ class BlockedThreadTest {
         int events = 4 * (Inbox.MAX_BYTES >> 20);
         CompletableFuture<Void> full = new CompletableFuture<>();
         CompletableFuture<Void> sent =
-            CompletableFuture.runAsync(
-                () -> {
-                  for (int i = 1; i <= events; i++) {
-                    send(peer, i, path);
-                    if (i == events / 4) {
-                      full.complete(null);
-                    }
-                  }
-                });
+            CompletableFuture.runAsync(() -> {
+              for (int i = 1; i <= events; i++) {
+                send(peer, i, path);
+                if (i == events / 4) {
+                  full.complete(null);
+                }
+              }
+            });
         full.get(60, SECONDS);
         assertThatThrownBy(() -> sent.get(1, SECONDS))
             .as("the server can't send everything")

@@ -70,14 +70,13 @@ class CacheTest {
     Random random = new Random(seed);
     try (Cache cache = client.cache(root, Cache.Depth.TREE)) {
       Map<String, Long> heard = new ConcurrentHashMap<>();
-      cache.onChange(
-          change -> {
-            if (change.now() == null) {
-              heard.remove(change.path());
-            } else {
-              heard.put(change.path(), change.now().stat().mzxid());
-            }
-          });
+      cache.onChange(change -> {
+        if (change.now() == null) {
+          heard.remove(change.path());
+        } else {
+          heard.put(change.path(), change.now().stat().mzxid());
+        }
+      });
       cache.start().join();
       for (int i = 0; i < 400; i++) {
         changeSomething(random);
@@ -95,13 +94,12 @@ class CacheTest {
       Map<String, Long> serverState = serverState();
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () -> {
-                Map<String, Long> copied = new TreeMap<>();
-                cache.nodes().forEach((path, node) -> copied.put(path, node.stat().mzxid()));
-                assertThat(copied).isEqualTo(serverState);
-                assertThat(new TreeMap<>(heard)).isEqualTo(serverState);
-              });
+          .untilAsserted(() -> {
+            Map<String, Long> copied = new TreeMap<>();
+            cache.nodes().forEach((path, node) -> copied.put(path, node.stat().mzxid()));
+            assertThat(copied).isEqualTo(serverState);
+            assertThat(new TreeMap<>(heard)).isEqualTo(serverState);
+          });
     }
   }
 

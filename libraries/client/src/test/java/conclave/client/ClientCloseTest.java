@@ -298,15 +298,14 @@ class ClientCloseTest {
 
   private static void awaitThreadExit(ConclaveClient ended) {
     await()
-        .until(
-            () -> {
-              try {
-                ended.schedule(() -> {}, Duration.ZERO);
-                return false;
-              } catch (RejectedExecutionException e) {
-                return true;
-              }
-            });
+        .until(() -> {
+          try {
+            ended.schedule(() -> {}, Duration.ZERO);
+            return false;
+          } catch (RejectedExecutionException e) {
+            return true;
+          }
+        });
   }
 
   @Test

@@ -43,14 +43,13 @@ class ClientSnippetsTest {
     // tag::outcomes
     client
         .create("/leader", me, CreateMode.EPHEMERAL)
-        .thenAccept(
-            outcome -> {
-              if (outcome instanceof Outcome.Done<Created> done) {
-                System.out.println("leading, term " + done.result().stat().czxid());
-              } else if (outcome.was(Refusal.NODE_EXISTS)) {
-                System.out.println("another client leads");
-              }
-            })
+        .thenAccept(outcome -> {
+          if (outcome instanceof Outcome.Done<Created> done) {
+            System.out.println("leading, term " + done.result().stat().czxid());
+          } else if (outcome.was(Refusal.NODE_EXISTS)) {
+            System.out.println("another client leads");
+          }
+        })
         .join();
     // end::outcomes
     assertThat(client.blocking().find("/leader")).isPresent();
@@ -74,10 +73,9 @@ class ClientSnippetsTest {
     Registration following =
         client
             .watch("/config/url")
-            .forEach(
-                state ->
-                    System.out.println(
-                        state.map(node -> new String(node.data(), UTF_8)).orElse("not there")));
+            .forEach(state ->
+                System.out.println(
+                    state.map(node -> new String(node.data(), UTF_8)).orElse("not there")));
     following.close();
     // end::stream
   }

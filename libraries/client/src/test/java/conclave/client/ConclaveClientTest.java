@@ -399,13 +399,8 @@ class ConclaveClientTest {
     try (Session session = open("")) {
       server.close();
       session.peer.close();
-      assertThatThrownBy(
-              () ->
-                  get(
-                      session
-                          .client
-                          .within(java.time.Duration.ofMillis(200))
-                          .setData("/a", null, 1)))
+      assertThatThrownBy(() ->
+              get(session.client.within(java.time.Duration.ofMillis(200)).setData("/a", null, 1)))
           .isInstanceOf(ConnectionLostException.class);
     }
   }
@@ -621,14 +616,13 @@ class ConclaveClientTest {
       session
           .client
           .executor()
-          .execute(
-              () -> {
-                try {
-                  tried.complete(session.client.blocking().getData("/a"));
-                } catch (IllegalStateException e) {
-                  tried.completeExceptionally(e);
-                }
-              });
+          .execute(() -> {
+            try {
+              tried.complete(session.client.blocking().getData("/a"));
+            } catch (IllegalStateException e) {
+              tried.completeExceptionally(e);
+            }
+          });
       assertThatThrownBy(() -> get(tried))
           .isInstanceOf(IllegalStateException.class)
           .hasMessageContaining("own thread");
@@ -734,10 +728,9 @@ class ConclaveClientTest {
   @Test
   void throwingListenersDoNotDisturbTheConnection() throws Exception {
     try (Session session = open("")) {
-      session.client.onSession(
-          event -> {
-            throw new IllegalStateException("on purpose");
-          });
+      session.client.onSession(event -> {
+        throw new IllegalStateException("on purpose");
+      });
       session.client.addWatch(
           "/a",
           WatchMode.PERSISTENT,

@@ -150,17 +150,16 @@ class ConvenienceMethodsTest {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       CompletableFuture<Optional<Throwable>> outcome = new CompletableFuture<>();
       Thread connecting =
-          new Thread(
-              () -> {
-                try {
-                  ConclaveClient.builder("127.0.0.1:" + silent.getLocalPort())
-                      .firstConnectWithin(Duration.ofDays(1))
-                      .connectBlocking();
-                  outcome.complete(Optional.empty());
-                } catch (RuntimeException e) {
-                  outcome.complete(Optional.of(e));
-                }
-              });
+          new Thread(() -> {
+            try {
+              ConclaveClient.builder("127.0.0.1:" + silent.getLocalPort())
+                  .firstConnectWithin(Duration.ofDays(1))
+                  .connectBlocking();
+              outcome.complete(Optional.empty());
+            } catch (RuntimeException e) {
+              outcome.complete(Optional.of(e));
+            }
+          });
       connecting.start();
       silent.accept().close();
       connecting.interrupt();

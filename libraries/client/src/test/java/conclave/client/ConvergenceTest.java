@@ -134,10 +134,9 @@ class ConvergenceTest {
     peer = server.accept();
     peer.readHandshake();
     CompletableFuture<?> ofTheFirst = bound.create("/b", null, CreateMode.EPHEMERAL);
-    peer.send(
-        w ->
-            new conclave.protocol.ConnectResponse(0, LONG_TIMEOUT_MS, 77, new byte[16], false)
-                .write(w));
+    peer.send(w ->
+        new conclave.protocol.ConnectResponse(0, LONG_TIMEOUT_MS, 77, new byte[16], false)
+            .write(w));
 
     assertThatThrownBy(() -> ofTheFirst.get(60, TimeUnit.SECONDS))
         .hasCauseInstanceOf(SessionEndedException.class);

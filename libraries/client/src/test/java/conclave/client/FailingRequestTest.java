@@ -54,12 +54,11 @@ class FailingRequestTest {
     try (TestServer server = TestServer.start();
         ConclaveClient client = ConclaveClient.connect(server.connectString()).join()) {
       AtomicInteger connections = new AtomicInteger();
-      client.onSession(
-          event -> {
-            if (event.state() == SessionState.CONNECTED) {
-              connections.incrementAndGet();
-            }
-          });
+      client.onSession(event -> {
+        if (event.state() == SessionState.CONNECTED) {
+          connections.incrementAndGet();
+        }
+      });
       List<CompletableFuture<Outcome<Created>>> others = new ArrayList<>();
       others.add(client.create("/before", null, CreateMode.PERSISTENT));
       CompletableFuture<?> hopeless = large.apply(client);
@@ -129,14 +128,13 @@ class FailingRequestTest {
       try (Peer stuck = server.acceptSession(1_000)) {
         ConclaveClient client = connecting.get(60, TimeUnit.SECONDS);
         CompletableFuture<Peer> next =
-            CompletableFuture.supplyAsync(
-                () -> {
-                  try {
-                    return server.acceptSession(1_000);
-                  } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                  }
-                });
+            CompletableFuture.supplyAsync(() -> {
+              try {
+                return server.acceptSession(1_000);
+              } catch (IOException e) {
+                throw new UncheckedIOException(e);
+              }
+            });
         while (!next.isDone()) {
           client.within(Duration.ofMillis(20)).exists("/a");
           try {

@@ -176,11 +176,10 @@ class LeaderProbeTest {
   }
 
   private void reportSyncLimit(boolean applies) throws IOException {
-    peer.send(
-        frame -> {
-          new ReplyHeader(Xid.PING, 5, 0).write(frame);
-          frame.writeBool(applies);
-        });
+    peer.send(frame -> {
+      new ReplyHeader(Xid.PING, 5, 0).write(frame);
+      frame.writeBool(applies);
+    });
   }
 
   private void commit(Received probe) throws IOException {

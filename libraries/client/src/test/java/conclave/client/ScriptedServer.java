@@ -133,11 +133,10 @@ final class ScriptedServer implements AutoCloseable {
     }
 
     void reply(int xid, long zxid, Reply reply) throws IOException {
-      send(
-          w -> {
-            new ReplyHeader(xid, zxid, 0).write(w);
-            reply.write(w);
-          });
+      send(w -> {
+        new ReplyHeader(xid, zxid, 0).write(w);
+        reply.write(w);
+      });
     }
 
     void refuse(int xid, long zxid, int error) throws IOException {
@@ -145,11 +144,10 @@ final class ScriptedServer implements AutoCloseable {
     }
 
     void event(long zxid, int type, String path) throws IOException {
-      send(
-          w -> {
-            new ReplyHeader(Xid.NOTIFICATION, zxid, 0).write(w);
-            new WatcherEvent(type, 3, path).write(w);
-          });
+      send(w -> {
+        new ReplyHeader(Xid.NOTIFICATION, zxid, 0).write(w);
+        new WatcherEvent(type, 3, path).write(w);
+      });
     }
 
     void send(Consumer<JuteWriter> body) throws IOException {

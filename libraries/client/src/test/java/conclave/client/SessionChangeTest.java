@@ -88,22 +88,20 @@ class SessionChangeTest {
     CompletableFuture<Outcome<Created>> created = new CompletableFuture<>();
     try (Peer peer = server.acceptSession(TIMEOUT_MS)) {
       ConclaveClient client = get(connecting);
-      client.onSession(
-          change -> {
-            states.add(change.state());
-            if (change.state() == SessionState.LOST) {
-              client
-                  .create("/member", null, CreateMode.EPHEMERAL)
-                  .whenComplete(
-                      (done, failure) -> {
-                        if (failure == null) {
-                          created.complete(done);
-                        } else {
-                          created.completeExceptionally(failure);
-                        }
-                      });
-            }
-          });
+      client.onSession(change -> {
+        states.add(change.state());
+        if (change.state() == SessionState.LOST) {
+          client
+              .create("/member", null, CreateMode.EPHEMERAL)
+              .whenComplete((done, failure) -> {
+                if (failure == null) {
+                  created.complete(done);
+                } else {
+                  created.completeExceptionally(failure);
+                }
+              });
+        }
+      });
       client
           .inThisSession()
           .setData("/a", null, -1)
@@ -192,12 +190,11 @@ class SessionChangeTest {
         overdue.add(
             limited
                 .exists("/a")
-                .whenComplete(
-                    (stat, failure) -> {
-                      for (int more = 0; more < 10; more++) {
-                        client.exists("/b");
-                      }
-                    }));
+                .whenComplete((stat, failure) -> {
+                  for (int more = 0; more < 10; more++) {
+                    client.exists("/b");
+                  }
+                }));
       }
       for (CompletableFuture<?> request : overdue) {
         // Well before the 30 s limit of the callbacks' requests.

@@ -98,40 +98,37 @@ class SilentServerTest {
 
   @Test
   void clientReconnectsWithinHalfTheSessionTimeout() {
-    inTime(
-        () -> {
-          second.open();
-          third.open();
-          first.stall();
-          awaitConnectionWithin(SESSION_TIMEOUT_MS / 2);
-        });
+    inTime(() -> {
+      second.open();
+      third.open();
+      first.stall();
+      awaitConnectionWithin(SESSION_TIMEOUT_MS / 2);
+    });
   }
 
   @Test
   void sessionSurvivesTwoSilentServers() {
-    inTime(
-        () -> {
-          second.stall();
-          third.open();
-          first.stall();
-          awaitConnectionWithin(SESSION_TIMEOUT_MS);
-        });
+    inTime(() -> {
+      second.stall();
+      third.open();
+      first.stall();
+      awaitConnectionWithin(SESSION_TIMEOUT_MS);
+    });
   }
 
   @Test
   void sessionIsLostByTheClientsClockWhenAllServersAreSilent() {
-    inTime(
-        () -> {
-          second.stall();
-          third.stall();
-          first.stall();
-          await()
-              .atMost(Duration.ofMillis(SESSION_TIMEOUT_MS + 500))
-              .until(() -> states.contains(SessionState.LOST));
-          assertThat(states)
-              .containsExactly(SessionState.CONNECTED, SessionState.SUSPENDED, SessionState.LOST);
-          assertThat(client.certainFor()).isZero();
-        });
+    inTime(() -> {
+      second.stall();
+      third.stall();
+      first.stall();
+      await()
+          .atMost(Duration.ofMillis(SESSION_TIMEOUT_MS + 500))
+          .until(() -> states.contains(SessionState.LOST));
+      assertThat(states)
+          .containsExactly(SessionState.CONNECTED, SessionState.SUSPENDED, SessionState.LOST);
+      assertThat(client.certainFor()).isZero();
+    });
   }
 
   private void awaitConnectionWithin(int ms) {

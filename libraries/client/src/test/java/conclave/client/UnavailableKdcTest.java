@@ -173,16 +173,15 @@ class UnavailableKdcTest {
   /** The JDK repeats a refused request without its options. */
   private void refuseAllRequests() {
     Thread refusing =
-        new Thread(
-            () -> {
-              while (!kdc.isClosed()) {
-                try (Socket request = acceptRequest()) {
-                  answer(request, KDC_ERR_C_PRINCIPAL_UNKNOWN);
-                } catch (IOException e) {
-                  return;
-                }
-              }
-            });
+        new Thread(() -> {
+          while (!kdc.isClosed()) {
+            try (Socket request = acceptRequest()) {
+              answer(request, KDC_ERR_C_PRINCIPAL_UNKNOWN);
+            } catch (IOException e) {
+              return;
+            }
+          }
+        });
     refusing.setDaemon(true);
     refusing.start();
   }

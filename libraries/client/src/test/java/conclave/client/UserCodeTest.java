@@ -232,10 +232,9 @@ class UserCodeTest {
   @Test
   void asynchronousCallbackThatThrowsOrReturnsNullYieldsAFailedStage() {
     assertThat(
-            UserCode.call(
-                () -> {
-                  throw new AssertionError("expected by the test");
-                }))
+            UserCode.call(() -> {
+              throw new AssertionError("expected by the test");
+            }))
         .isCompletedExceptionally();
     assertThat(UserCode.call(() -> null)).isCompletedExceptionally();
     assertThat(UserCode.call(() -> CompletableFuture.completedFuture(1))).isCompletedWithValue(1);

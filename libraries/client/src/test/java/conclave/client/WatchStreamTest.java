@@ -169,10 +169,9 @@ class WatchStreamTest {
     BlockingQueue<List<String>> reported = new LinkedBlockingQueue<>();
     client
         .watchChildren(path)
-        .forEach(
-            children ->
-                reported.add(
-                    children.map(c -> c.names().stream().sorted().toList()).orElse(List.of("-"))));
+        .forEach(children ->
+            reported.add(
+                children.map(c -> c.names().stream().sorted().toList()).orElse(List.of("-"))));
     assertThat(reported.poll(60, TimeUnit.SECONDS)).isEmpty();
     direct.create(path + "/b", null, CreateMode.PERSISTENT);
     assertThat(reported.poll(60, TimeUnit.SECONDS)).containsExactly("b");

@@ -87,14 +87,13 @@ final class ClientZnodes implements Znodes {
     CompletableFuture<ConclaveClient> connected =
         ConclaveClient.connect(config.ensemble(), access.options().withRenewSession(false));
     clients.put(generation, connected);
-    connected.whenComplete(
-        (client, failure) -> {
-          if (failure != null) {
-            inbox.accept(new Input.SessionLost(generation, ZnodeAccess.reason(failure)));
-          } else {
-            client.onSession(event -> hear(generation, client, event));
-          }
-        });
+    connected.whenComplete((client, failure) -> {
+      if (failure != null) {
+        inbox.accept(new Input.SessionLost(generation, ZnodeAccess.reason(failure)));
+      } else {
+        client.onSession(event -> hear(generation, client, event));
+      }
+    });
   }
 
   private void hear(int generation, ConclaveClient client, SessionEvent event) {
@@ -156,41 +155,37 @@ final class ClientZnodes implements Znodes {
   private void createLock(int generation, ConclaveClient client) {
     client
         .create(lockPath, data, CreateMode.EPHEMERAL, access.acl())
-        .thenCompose(
-            outcome ->
-                outcome.was(Refusal.NO_NODE)
-                    ? access
-                        .makeParent(client)
-                        .thenCompose(
-                            made ->
-                                client.create(lockPath, data, CreateMode.EPHEMERAL, access.acl()))
-                    : CompletableFuture.completedFuture(outcome))
-        .whenComplete(
-            (outcome, failure) -> {
-              if (failure != null) {
-                fail(generation, failure);
-              } else if (outcome.was(Refusal.NODE_EXISTS)) {
-                inbox.accept(new Input.LockExists(generation));
-              } else if (outcome instanceof Outcome.Done<Created> created) {
-                inbox.accept(new Input.LockCreated(generation, created.result().stat().czxid()));
-                access.protect(client, config.parent());
-              } else {
-                refuse(generation, outcome);
-              }
-            });
+        .thenCompose(outcome ->
+            outcome.was(Refusal.NO_NODE)
+                ? access
+                    .makeParent(client)
+                    .thenCompose(
+                        made -> client.create(lockPath, data, CreateMode.EPHEMERAL, access.acl()))
+                : CompletableFuture.completedFuture(outcome))
+        .whenComplete((outcome, failure) -> {
+          if (failure != null) {
+            fail(generation, failure);
+          } else if (outcome.was(Refusal.NODE_EXISTS)) {
+            inbox.accept(new Input.LockExists(generation));
+          } else if (outcome instanceof Outcome.Done<Created> created) {
+            inbox.accept(new Input.LockCreated(generation, created.result().stat().czxid()));
+            access.protect(client, config.parent());
+          } else {
+            refuse(generation, outcome);
+          }
+        });
   }
 
   private void deleteLock(Action.DeleteLock delete, ConclaveClient client) {
     client
         .deleteSurely(lockPath, delete.czxid())
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                fail(delete.generation(), failure);
-              } else {
-                inbox.accept(new Input.LockDeleted(delete.generation()));
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            fail(delete.generation(), failure);
+          } else {
+            inbox.accept(new Input.LockDeleted(delete.generation()));
+          }
+        });
   }
 
   private void readLock(Action.ReadLock read, ConclaveClient client) {
@@ -203,22 +198,20 @@ final class ClientZnodes implements Znodes {
     }
     client
         .getDataAndWatch(lockPath)
-        .whenComplete(
-            (outcome, failure) -> {
-              see(generation, outcome == null ? null : outcome.map(w -> w.value()), failure);
-              if (failure == null) {
-                outcome.value().ifPresent(watched -> await(generation, watched.event()));
-              }
-            });
+        .whenComplete((outcome, failure) -> {
+          see(generation, outcome == null ? null : outcome.map(w -> w.value()), failure);
+          if (failure == null) {
+            outcome.value().ifPresent(watched -> await(generation, watched.event()));
+          }
+        });
   }
 
   private void await(int generation, CompletableFuture<?> event) {
-    event.whenComplete(
-        (fired, failure) -> {
-          if (failure == null) {
-            inbox.accept(new Input.LockChanged(generation));
-          }
-        });
+    event.whenComplete((fired, failure) -> {
+      if (failure == null) {
+        inbox.accept(new Input.LockChanged(generation));
+      }
+    });
   }
 
   private void see(int generation, @Nullable Outcome<Node> outcome, @Nullable Throwable failure) {
@@ -245,18 +238,17 @@ final class ClientZnodes implements Znodes {
   private void readBreadcrumb(int generation, ConclaveClient client) {
     client
         .getData(breadcrumbPath)
-        .whenComplete(
-            (outcome, failure) -> {
-              if (failure != null) {
-                fail(generation, failure);
-              } else if (outcome.was(Refusal.NO_NODE)) {
-                inbox.accept(new Input.BreadcrumbSeen(generation, null));
-              } else if (outcome instanceof Outcome.Done<Node> done) {
-                inbox.accept(new Input.BreadcrumbSeen(generation, znode(done.result())));
-              } else {
-                refuse(generation, outcome);
-              }
-            });
+        .whenComplete((outcome, failure) -> {
+          if (failure != null) {
+            fail(generation, failure);
+          } else if (outcome.was(Refusal.NO_NODE)) {
+            inbox.accept(new Input.BreadcrumbSeen(generation, null));
+          } else if (outcome instanceof Outcome.Done<Node> done) {
+            inbox.accept(new Input.BreadcrumbSeen(generation, znode(done.result())));
+          } else {
+            refuse(generation, outcome);
+          }
+        });
   }
 
   private void writeBreadcrumb(Action.WriteBreadcrumb write, ConclaveClient client) {
@@ -269,33 +261,31 @@ final class ClientZnodes implements Znodes {
                 .setData(breadcrumbPath, data, write.version())
                 .thenApply(outcome -> outcome.map(stat -> stat.version()));
     int generation = write.generation();
-    written.whenComplete(
-        (outcome, failure) -> {
-          if (failure != null) {
-            fail(generation, failure);
-          } else if (outcome instanceof Outcome.Done<Integer> done) {
-            inbox.accept(new Input.BreadcrumbWritten(generation, done.result()));
-            if (write.version() >= 0) {
-              access.protect(client, breadcrumbPath);
-            }
-          } else {
-            inbox.accept(new Input.BreadcrumbRefused(generation));
-          }
-        });
+    written.whenComplete((outcome, failure) -> {
+      if (failure != null) {
+        fail(generation, failure);
+      } else if (outcome instanceof Outcome.Done<Integer> done) {
+        inbox.accept(new Input.BreadcrumbWritten(generation, done.result()));
+        if (write.version() >= 0) {
+          access.protect(client, breadcrumbPath);
+        }
+      } else {
+        inbox.accept(new Input.BreadcrumbRefused(generation));
+      }
+    });
   }
 
   private void deleteBreadcrumb(Action.DeleteBreadcrumb delete, ConclaveClient client) {
     client
         .delete(breadcrumbPath, delete.version())
-        .whenComplete(
-            (outcome, failure) -> {
-              if (failure != null) {
-                fail(delete.generation(), failure);
-              } else {
-                // A breadcrumb with another version belongs to another node.
-                inbox.accept(new Input.BreadcrumbDeleted(delete.generation()));
-              }
-            });
+        .whenComplete((outcome, failure) -> {
+          if (failure != null) {
+            fail(delete.generation(), failure);
+          } else {
+            // A breadcrumb with another version belongs to another node.
+            inbox.accept(new Input.BreadcrumbDeleted(delete.generation()));
+          }
+        });
   }
 
   // --- failures

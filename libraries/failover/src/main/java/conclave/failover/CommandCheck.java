@@ -41,15 +41,14 @@ public final class CommandCheck {
       }
     }
     config.fencing().forEach(method -> calls.put("fencing." + method.name(), method.call()));
-    calls.forEach(
-        (key, call) -> {
-          if (call instanceof Call.Command command) {
-            checkProgram(key + ".command", program(command.words()));
-            checkSpaces(key + ".command", String.join(" ", command.words()));
-          } else if (call instanceof Call.Ssh ssh) {
-            checkSpaces(key + ".command", ssh.command());
-          }
-        });
+    calls.forEach((key, call) -> {
+      if (call instanceof Call.Command command) {
+        checkProgram(key + ".command", program(command.words()));
+        checkSpaces(key + ".command", String.join(" ", command.words()));
+      } else if (call instanceof Call.Ssh ssh) {
+        checkSpaces(key + ".command", ssh.command());
+      }
+    });
   }
 
   /** The reasons why the controller or its commands can't run. */

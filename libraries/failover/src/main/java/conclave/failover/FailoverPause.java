@@ -65,14 +65,13 @@ public final class FailoverPause {
     byte[] data = detail.getBytes(StandardCharsets.UTF_8);
     return client
         .create(path, data, CreateMode.PERSISTENT, access.acl())
-        .thenCompose(
-            outcome ->
-                outcome.was(Refusal.NO_NODE)
-                    ? access
-                        .makeParent(client)
-                        .thenCompose(
-                            made -> client.create(path, data, CreateMode.PERSISTENT, access.acl()))
-                    : CompletableFuture.completedFuture(outcome));
+        .thenCompose(outcome ->
+            outcome.was(Refusal.NO_NODE)
+                ? access
+                    .makeParent(client)
+                    .thenCompose(
+                        made -> client.create(path, data, CreateMode.PERSISTENT, access.acl()))
+                : CompletableFuture.completedFuture(outcome));
   }
 
   private interface Request<T> {

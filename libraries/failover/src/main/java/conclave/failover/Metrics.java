@@ -25,13 +25,9 @@ final class Metrics {
 
     void write(PrometheusText text, FailoverMetric metric) {
       text.family(metric);
-      sums.forEach(
-          (labels, sum) ->
-              text.countAndSum(
-                  metric,
-                  sum.count(),
-                  BigDecimal.valueOf(sum.ms(), 3),
-                  labels.toArray(String[]::new)));
+      sums.forEach((labels, sum) ->
+          text.countAndSum(
+              metric, sum.count(), BigDecimal.valueOf(sum.ms(), 3), labels.toArray(String[]::new)));
     }
   }
 

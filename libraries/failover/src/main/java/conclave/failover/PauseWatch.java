@@ -47,15 +47,14 @@ final class PauseWatch implements AutoCloseable {
   private CompletableFuture<ConclaveClient> connect() {
     CompletableFuture<ConclaveClient> connecting =
         ConclaveClient.connect(config.ensemble(), new ZnodeAccess(config).options());
-    connecting.whenComplete(
-        (connected, failure) -> {
-          if (failure != null) {
-            // The controller's own session fails as well, and its event reports the reason.
-            reconnectAfter(RECONNECT_MS);
-          } else {
-            connected.watch(path(config)).forEach(this::report, this::fail);
-          }
-        });
+    connecting.whenComplete((connected, failure) -> {
+      if (failure != null) {
+        // The controller's own session fails as well, and its event reports the reason.
+        reconnectAfter(RECONNECT_MS);
+      } else {
+        connected.watch(path(config)).forEach(this::report, this::fail);
+      }
+    });
     return connecting;
   }
 

@@ -75,14 +75,13 @@ final class ZnodeAccess {
   CompletableFuture<Outcome<Created>> makeParent(ConclaveClient client) {
     List<Acl> above = acl.equals(Acl.OPEN) ? Acl.OPEN : ABOVE_PARENT;
     return makeBelowRoot(client, above)
-        .thenCompose(
-            outcome ->
-                outcome.was(Refusal.NO_NODE)
-                    // The chroot doesn't exist yet.
-                    ? client
-                        .createWithParents(Paths.ROOT, new byte[0], CreateMode.PERSISTENT, above)
-                        .thenCompose(root -> makeBelowRoot(client, above))
-                    : CompletableFuture.completedFuture(outcome));
+        .thenCompose(outcome ->
+            outcome.was(Refusal.NO_NODE)
+                // The chroot doesn't exist yet.
+                ? client
+                    .createWithParents(Paths.ROOT, new byte[0], CreateMode.PERSISTENT, above)
+                    .thenCompose(root -> makeBelowRoot(client, above))
+                : CompletableFuture.completedFuture(outcome));
   }
 
   private CompletableFuture<Outcome<Created>> makeBelowRoot(
@@ -105,13 +104,12 @@ final class ZnodeAccess {
       ConclaveClient client, String path, List<Acl> acl) {
     return client
         .exists(path)
-        .thenCompose(
-            stat ->
-                stat.isPresent()
-                    ? CompletableFuture.completedFuture(true)
-                    : client
-                        .create(path, new byte[0], CreateMode.PERSISTENT, acl)
-                        .thenApply(Outcome::isDone));
+        .thenCompose(stat ->
+            stat.isPresent()
+                ? CompletableFuture.completedFuture(true)
+                : client
+                    .create(path, new byte[0], CreateMode.PERSISTENT, acl)
+                    .thenApply(Outcome::isDone));
   }
 
   /**
@@ -124,19 +122,15 @@ final class ZnodeAccess {
     }
     client
         .getAcl(path)
-        .thenCompose(
-            outcome ->
-                outcome.value().filter(Acl.OPEN::equals).isPresent()
-                    ? client
-                        .setAcl(path, acl, ConclaveClient.ANY_VERSION)
-                        .thenApply(Outcome::isDone)
-                    : CompletableFuture.completedFuture(false))
-        .whenComplete(
-            (restricted, failure) -> {
-              if (failure != null) {
-                LOG.warn("Cannot restrict the ACL of {}: {}", path, reason(failure));
-              }
-            });
+        .thenCompose(outcome ->
+            outcome.value().filter(Acl.OPEN::equals).isPresent()
+                ? client.setAcl(path, acl, ConclaveClient.ANY_VERSION).thenApply(Outcome::isDone)
+                : CompletableFuture.completedFuture(false))
+        .whenComplete((restricted, failure) -> {
+          if (failure != null) {
+            LOG.warn("Cannot restrict the ACL of {}: {}", path, reason(failure));
+          }
+        });
   }
 
   static String reason(Throwable failure) {

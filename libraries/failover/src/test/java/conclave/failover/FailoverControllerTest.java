@@ -69,35 +69,35 @@ class FailoverControllerTest {
 
   private String config(String more) {
     return """
-        ensemble: %s
-        parent: %s
-        session: {timeout: 2s}
-        nodes:
-          a: {address: "127.0.0.1:1", controller: "127.0.0.1:%d", priority: 2}
-          b: {address: "127.0.0.1:2", controller: "127.0.0.1:%d", priority: 1}
-          c: {address: "127.0.0.1:3", controller: "127.0.0.1:%d", priority: 1}
-        health:
-          command: test ! -e %s/$CONCLAVE_NODE.ill || { echo it is ill; false; }
-          interval: 50ms
-          unhealthy: 2
-        hooks:
-          becomeActive:
-            command: |
-              cd %s; test ! -e $CONCLAVE_NODE.stuck || { echo it is stuck; exit 1; }
-              echo "active $CONCLAVE_TOKEN $CONCLAVE_BREADCRUMB_VERSION" >> $CONCLAVE_NODE.log
-          becomeStandby:
-            command: cd %s; echo standby >> $CONCLAVE_NODE.log
-          follow:
-            command: cd %s; echo "follow $CONCLAVE_ACTIVE_NODE" >> $CONCLAVE_NODE.log
-        fencing:
-          - graceful: {timeout: 2s}
-          - shell:
-              command: |
-                cd %s; test ! -e unfenceable || exit 1
-                echo "fenced by $CONCLAVE_NODE" >> $CONCLAVE_TARGET_NODE.log
-        election: {pause: 200ms, cooldown: 400ms, priorityDelay: 100ms}
-        %s
-        """
+    ensemble: %s
+    parent: %s
+    session: {timeout: 2s}
+    nodes:
+      a: {address: "127.0.0.1:1", controller: "127.0.0.1:%d", priority: 2}
+      b: {address: "127.0.0.1:2", controller: "127.0.0.1:%d", priority: 1}
+      c: {address: "127.0.0.1:3", controller: "127.0.0.1:%d", priority: 1}
+    health:
+      command: test ! -e %s/$CONCLAVE_NODE.ill || { echo it is ill; false; }
+      interval: 50ms
+      unhealthy: 2
+    hooks:
+      becomeActive:
+        command: |
+          cd %s; test ! -e $CONCLAVE_NODE.stuck || { echo it is stuck; exit 1; }
+          echo "active $CONCLAVE_TOKEN $CONCLAVE_BREADCRUMB_VERSION" >> $CONCLAVE_NODE.log
+      becomeStandby:
+        command: cd %s; echo standby >> $CONCLAVE_NODE.log
+      follow:
+        command: cd %s; echo "follow $CONCLAVE_ACTIVE_NODE" >> $CONCLAVE_NODE.log
+    fencing:
+      - graceful: {timeout: 2s}
+      - shell:
+          command: |
+            cd %s; test ! -e unfenceable || exit 1
+            echo "fenced by $CONCLAVE_NODE" >> $CONCLAVE_TARGET_NODE.log
+    election: {pause: 200ms, cooldown: 400ms, priorityDelay: 100ms}
+    %s
+    """
         .formatted(
             server.connectString(),
             PARENT,
@@ -229,12 +229,11 @@ class FailoverControllerTest {
   private static void awaitEvents(FailoverController controller, String beginning, int count) {
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () ->
-                controller.status().history().stream()
-                        .filter(event -> event.text().startsWith(beginning))
-                        .count()
-                    >= count);
+        .until(() ->
+            controller.status().history().stream()
+                    .filter(event -> event.text().startsWith(beginning))
+                    .count()
+                >= count);
   }
 
   /** Refuses all requests and records their paths. */
@@ -398,12 +397,11 @@ class FailoverControllerTest {
         List.of(PARENT, PARENT + "/ActiveBreadCrumb", PARENT + "/ActiveStandbyElectorLock")) {
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () ->
-                  assertThat(client.getAcl(path).get().orThrow())
-                      .as(path)
-                      .extracting(entry -> entry.id().scheme() + " " + entry.perms())
-                      .containsExactly("digest " + Acl.ALL, "world " + Acl.READ));
+          .untilAsserted(() ->
+              assertThat(client.getAcl(path).get().orThrow())
+                  .as(path)
+                  .extracting(entry -> entry.id().scheme() + " " + entry.perms())
+                  .containsExactly("digest " + Acl.ALL, "world " + Acl.READ));
     }
     assertThat(client.delete(PARENT + "/ActiveBreadCrumb", -1))
         .failsWithin(Duration.ofMinutes(1))

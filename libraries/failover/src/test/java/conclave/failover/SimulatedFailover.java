@@ -219,17 +219,16 @@ final class SimulatedFailover implements Controllers {
     await(
         STATUS_MS,
         done ->
-            controllers.forEach(
-                controller ->
-                    this.<ControlClient.Answer>send(
-                        controller,
-                        (node, answered) ->
-                            node.serve(id -> new Input.Yield(id, failover, 0), answered),
-                        value -> {
-                          if (--left[0] == 0) {
-                            done.accept(value);
-                          }
-                        })));
+            controllers.forEach(controller ->
+                this.<ControlClient.Answer>send(
+                    controller,
+                    (node, answered) ->
+                        node.serve(id -> new Input.Yield(id, failover, 0), answered),
+                    value -> {
+                      if (--left[0] == 0) {
+                        done.accept(value);
+                      }
+                    })));
   }
 
   @Override

@@ -107,16 +107,15 @@ record Assignments(ConclaveClient client, TaskDistribution work) {
   CompletableFuture<?> handBack(Assignment of) {
     String task = work.at(TASKS, of.task());
     return RetriedReads.node(client, task)
-        .thenCompose(
-            found ->
-                found.isEmpty()
-                    ? CompletableFuture.completedFuture(null)
-                    : RecipeCalls.untilAnswered(
-                        client,
-                        () ->
-                            check(of)
-                                .setData(task, found.get().data(), found.get().stat().version())
-                                .commit()));
+        .thenCompose(found ->
+            found.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : RecipeCalls.untilAnswered(
+                    client,
+                    () ->
+                        check(of)
+                            .setData(task, found.get().data(), found.get().stat().version())
+                            .commit()));
   }
 
   /** The number of attempts whose workers have died, if that of the last attempt is missing. */
@@ -140,14 +139,13 @@ record Assignments(ConclaveClient client, TaskDistribution work) {
   private CompletableFuture<TransactionOutcome> commit(Assignment of, Transaction transaction) {
     return transaction
         .commit()
-        .thenCompose(
-            outcome -> {
-              CompletableFuture<?> repaired =
-                  outcome instanceof RolledBack refused ? repair(of, refused) : null;
-              return repaired == null
-                  ? CompletableFuture.completedFuture(outcome)
-                  : repaired.thenApply(done -> outcome);
-            });
+        .thenCompose(outcome -> {
+          CompletableFuture<?> repaired =
+              outcome instanceof RolledBack refused ? repair(of, refused) : null;
+          return repaired == null
+              ? CompletableFuture.completedFuture(outcome)
+              : repaired.thenApply(done -> outcome);
+        });
   }
 
   /** Returns null if another dispatcher or worker was faster, and nothing is wrong. */

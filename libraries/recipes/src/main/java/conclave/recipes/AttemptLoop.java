@@ -76,14 +76,13 @@ final class AttemptLoop<R, T> {
   private void withdrawAfter(Duration within, T otherwise) {
     CompletableFuture<Boolean> timeIsUp = new CompletableFuture<>();
     call.whenComplete((given, failure) -> timeIsUp.complete(false));
-    timeIsUp.whenComplete(
-        (isUp, failure) -> {
-          if (failure != null) {
-            call.completeExceptionally(failure);
-          } else if (isUp) {
-            withdraw(otherwise);
-          }
-        });
+    timeIsUp.whenComplete((isUp, failure) -> {
+      if (failure != null) {
+        call.completeExceptionally(failure);
+      } else if (isUp) {
+        withdraw(otherwise);
+      }
+    });
     RecipeCalls.limit(client, timeIsUp, within, true);
   }
 

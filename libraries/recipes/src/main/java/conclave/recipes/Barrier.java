@@ -45,12 +45,11 @@ public final class Barrier {
             () ->
                 RecipeCalls.untilAnswered(
                     client, () -> client.ensureContainerWithDisposableParents(journal.directory())))
-        .thenAccept(
-            outcome -> {
-              if (!outcome.was(Refusal.NODE_EXISTS)) {
-                outcome.orThrow();
-              }
-            });
+        .thenAccept(outcome -> {
+          if (!outcome.was(Refusal.NODE_EXISTS)) {
+            outcome.orThrow();
+          }
+        });
   }
 
   /**
@@ -61,21 +60,19 @@ public final class Barrier {
     // The server may lag behind the latest change.
     return RecipeCalls.untilAnswered(
             client, () -> client.sync(path).thenCompose(synced -> client.exists(path)))
-        .thenCompose(
-            raised ->
-                raised.isEmpty()
-                    ? CompletableFuture.<Void>completedFuture(null)
-                    : remove(raised.get().czxid()));
+        .thenCompose(raised ->
+            raised.isEmpty()
+                ? CompletableFuture.<Void>completedFuture(null)
+                : remove(raised.get().czxid()));
   }
 
   private CompletableFuture<Void> remove(long czxid) {
     return client
         .deleteSurely(path, czxid)
-        .exceptionallyCompose(
-            failure ->
-                Failure.of(client, failure) == Failure.SESSION_LOST
-                    ? remove(czxid)
-                    : CompletableFuture.failedFuture(ConclaveException.causeOf(failure)));
+        .exceptionallyCompose(failure ->
+            Failure.of(client, failure) == Failure.SESSION_LOST
+                ? remove(czxid)
+                : CompletableFuture.failedFuture(ConclaveException.causeOf(failure)));
   }
 
   /** Completes when the barrier isn't raised. Cancelling the future removes the watch. */

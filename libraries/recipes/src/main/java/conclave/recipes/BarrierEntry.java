@@ -77,26 +77,25 @@ final class BarrierEntry implements Attempt<BarrierEntry> {
             () ->
                 session.createGuarded(
                     Paths.child(path, MEMBER), null, CreateMode.EPHEMERAL, session.defaultAcl()))
-        .whenComplete(
-            (made, failure) -> {
-              if (made == null) {
-                left.complete(null);
-                failed(failure);
-                return;
-              }
-              own = made;
-              if (over) {
-                RecipeCalls.remove(session, made.path(), left);
-                return;
-              }
-              firstZxid.compareAndSet(0, made.stat().czxid());
-              if (withdrawing) {
-                deleteUnlessCounted(made);
-              } else {
-                watchItself(made);
-                look(made);
-              }
-            });
+        .whenComplete((made, failure) -> {
+          if (made == null) {
+            left.complete(null);
+            failed(failure);
+            return;
+          }
+          own = made;
+          if (over) {
+            RecipeCalls.remove(session, made.path(), left);
+            return;
+          }
+          firstZxid.compareAndSet(0, made.stat().czxid());
+          if (withdrawing) {
+            deleteUnlessCounted(made);
+          } else {
+            watchItself(made);
+            look(made);
+          }
+        });
     return this;
   }
 
@@ -216,11 +215,10 @@ final class BarrierEntry implements Attempt<BarrierEntry> {
         () ->
             session
                 .getData(path)
-                .thenCompose(
-                    barrier ->
-                        session
-                            .exists(ready)
-                            .thenCombine(stats(), (found, all) -> new Round(barrier, found, all))),
+                .thenCompose(barrier ->
+                    session
+                        .exists(ready)
+                        .thenCombine(stats(), (found, all) -> new Round(barrier, found, all))),
         round -> {
           Node barrier = round.barrier().value().orElse(null);
           if (isSettled()) {
@@ -283,37 +281,34 @@ final class BarrierEntry implements Attempt<BarrierEntry> {
             name -> transaction.setData(Paths.child(path, name), null, ConclaveClient.ANY_VERSION));
     return transaction
         .commit()
-        .thenAccept(
-            outcome -> {
-              if (!outcome.was(Refusal.NODE_EXISTS) && !outcome.was(Refusal.NO_NODE)) {
-                outcome.orThrow();
-              } else if (outcome instanceof TransactionOutcome.RolledBack refused
-                  && refused.index() >= firstOther) {
-                // Another member has withdrawn.
-                countMembers(mine);
-              }
-            });
+        .thenAccept(outcome -> {
+          if (!outcome.was(Refusal.NODE_EXISTS) && !outcome.was(Refusal.NO_NODE)) {
+            outcome.orThrow();
+          } else if (outcome instanceof TransactionOutcome.RolledBack refused
+              && refused.index() >= firstOther) {
+            // Another member has withdrawn.
+            countMembers(mine);
+          }
+        });
   }
 
   private CompletableFuture<List<Stat>> stats() {
     return RetriedReads.children(session, path)
-        .thenApply(
-            all -> {
-              all.remove(DoubleBarrier.READY);
-              return all.values().stream().map(Node::stat).toList();
-            });
+        .thenApply(all -> {
+          all.remove(DoubleBarrier.READY);
+          return all.values().stream().map(Node::stat).toList();
+        });
   }
 
   /** Checks the barrier again after the change, unless the watch on the mark reports it. */
   private void then(CompletableFuture<?> change, Created mine) {
-    change.whenComplete(
-        (done, failure) -> {
-          if (failure != null) {
-            failed(failure);
-          } else if (!isSettled() && !mark.isWaiting()) {
-            look(mine);
-          }
-        });
+    change.whenComplete((done, failure) -> {
+      if (failure != null) {
+        failed(failure);
+      } else if (!isSettled() && !mark.isWaiting()) {
+        look(mine);
+      }
+    });
   }
 
   private void passed(long markZxid) {

@@ -58,12 +58,11 @@ final class Candidate {
   void start() {
     client
         .executor()
-        .execute(
-            () -> {
-              if (standing == null) {
-                stand();
-              }
-            });
+        .execute(() -> {
+          if (standing == null) {
+            stand();
+          }
+        });
   }
 
   private void stand() {
@@ -73,15 +72,14 @@ final class Candidate {
     AttemptLoop<Held, Held> next = queue.acquire(client);
     standing = next;
     next.call()
-        .whenComplete(
-            (held, failure) -> {
-              if (held != null) {
-                lead(held);
-              } else if (!resigning) {
-                failed.accept(ConclaveException.causeOf(failure));
-                retries.later(failure, this::stand);
-              }
-            });
+        .whenComplete((held, failure) -> {
+          if (held != null) {
+            lead(held);
+          } else if (!resigning) {
+            failed.accept(ConclaveException.causeOf(failure));
+            retries.later(failure, this::stand);
+          }
+        });
   }
 
   private void lead(Held held) {
@@ -103,17 +101,16 @@ final class Candidate {
     term = null;
     work = null;
     held.release()
-        .whenComplete(
-            (released, problem) -> {
-              if (resigning) {
-                ended.complete(null);
-              } else if (workFailed) {
-                retries.later(this::stand);
-              } else {
-                retries.succeeded();
-                stand();
-              }
-            });
+        .whenComplete((released, problem) -> {
+          if (resigning) {
+            ended.complete(null);
+          } else if (workFailed) {
+            retries.later(this::stand);
+          } else {
+            retries.succeeded();
+            stand();
+          }
+        });
   }
 
   /** The term in which this candidate leads, even if its session is suspended; from any thread. */
@@ -146,18 +143,17 @@ final class Candidate {
     client.delayClose(resigned);
     client
         .executor()
-        .execute(
-            () -> {
-              retries.cancel();
-              AttemptLoop<Held, Held> last = standing;
-              if (term != null) {
-                RecipeCalls.follow(ended, resigned);
-              } else if (last != null) {
-                RecipeCalls.follow(last.leave(), resigned);
-              } else {
-                resigned.complete(null);
-              }
-            });
+        .execute(() -> {
+          retries.cancel();
+          AttemptLoop<Held, Held> last = standing;
+          if (term != null) {
+            RecipeCalls.follow(ended, resigned);
+          } else if (last != null) {
+            RecipeCalls.follow(last.leave(), resigned);
+          } else {
+            resigned.complete(null);
+          }
+        });
     return resigned;
   }
 

@@ -38,17 +38,15 @@ final class Claim {
         () -> {
           boolean mayBeOwn = inDoubt.getAndSet(true);
           return create(bound, path, data)
-              .thenCompose(
-                  outcome ->
-                      outcome.was(Refusal.NO_NODE)
-                          ? makeParent.get().thenCompose(made -> create(bound, path, data))
-                          : CompletableFuture.completedFuture(outcome))
-              .thenCompose(
-                  outcome ->
-                      outcome.orNullIf(Refusal.NODE_EXISTS) == null && mayBeOwn
-                          ? find(bound, path, data)
-                          : CompletableFuture.completedFuture(
-                              outcome.value().map(made -> made.stat().czxid())));
+              .thenCompose(outcome ->
+                  outcome.was(Refusal.NO_NODE)
+                      ? makeParent.get().thenCompose(made -> create(bound, path, data))
+                      : CompletableFuture.completedFuture(outcome))
+              .thenCompose(outcome ->
+                  outcome.orNullIf(Refusal.NODE_EXISTS) == null && mayBeOwn
+                      ? find(bound, path, data)
+                      : CompletableFuture.completedFuture(
+                          outcome.value().map(made -> made.stat().czxid())));
         });
   }
 
@@ -77,14 +75,13 @@ final class Claim {
       Retries retries) {
     bound
         .deleteSurely(path, token)
-        .whenComplete(
-            (deleted, failure) -> {
-              if (failure != null && Failure.of(bound, failure) == Failure.REFUSED) {
-                retries.later(failure, () -> release(bound, path, token, gone, retries));
-              } else {
-                gone.complete(null);
-              }
-            });
+        .whenComplete((deleted, failure) -> {
+          if (failure != null && Failure.of(bound, failure) == Failure.REFUSED) {
+            retries.later(failure, () -> release(bound, path, token, gone, retries));
+          } else {
+            gone.complete(null);
+          }
+        });
   }
 
   /**
@@ -94,17 +91,15 @@ final class Claim {
    */
   static CompletableFuture<Void> deleted(ConclaveClient bound, String path, long token) {
     return RecipeCalls.untilAnswered(bound, () -> bound.getDataAndWatch(path))
-        .thenCompose(
-            read ->
-                read.value().isPresent() && read.orThrow().value().stat().czxid() == token
-                    ? read.orThrow()
-                        .event()
-                        .thenCompose(
-                            event ->
-                                event.type() == EventType.NODE_DELETED
-                                    ? CompletableFuture.<Void>completedFuture(null)
-                                    : deleted(bound, path, token))
-                    : CompletableFuture.<Void>completedFuture(null));
+        .thenCompose(read ->
+            read.value().isPresent() && read.orThrow().value().stat().czxid() == token
+                ? read.orThrow()
+                    .event()
+                    .thenCompose(event ->
+                        event.type() == EventType.NODE_DELETED
+                            ? CompletableFuture.<Void>completedFuture(null)
+                            : deleted(bound, path, token))
+                : CompletableFuture.<Void>completedFuture(null));
   }
 
   private static CompletableFuture<Outcome<Created>> create(

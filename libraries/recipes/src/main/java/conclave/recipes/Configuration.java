@@ -155,19 +155,16 @@ public final class Configuration {
   private CompletableFuture<Revision> rollBack(
       CompletableFuture<?> call, Setting<?> setting, long number) {
     return history(setting)
-        .thenCompose(
-            revisions -> {
-              Revision old =
-                  revisions.stream()
-                      .filter(revision -> revision.number() == number)
-                      .findAny()
-                      .orElseThrow(
-                          () ->
-                              new IllegalArgumentException(
-                                  setting.name() + " has no revision " + number));
-              setting.parse(old.text());
-              return write(call, setting, old.text(), Optional.of(number), Optional.empty());
-            })
+        .thenCompose(revisions -> {
+          Revision old =
+              revisions.stream()
+                  .filter(revision -> revision.number() == number)
+                  .findAny()
+                  .orElseThrow(() ->
+                      new IllegalArgumentException(setting.name() + " has no revision " + number));
+          setting.parse(old.text());
+          return write(call, setting, old.text(), Optional.of(number), Optional.empty());
+        })
         .thenApply(Optional::orElseThrow);
   }
 
@@ -255,21 +252,15 @@ public final class Configuration {
     String path = valuePath(change.setting());
     return RecipeCalls.untilAnswered(
             client, () -> client.sync(path).thenCompose(synced -> client.exists(path)))
-        .thenCompose(
-            stat ->
-                isAsExpected(change)
-                    .thenCompose(
-                        same ->
-                            same
-                                ? CopiedAcl.of(client, path)
-                                    .thenCompose(
-                                        acl ->
-                                            commit(
-                                                change,
-                                                stat.map(Stat::version).orElse(ABSENT),
-                                                acl))
-                                    .thenCompose(done -> answered(change, failures + 1, done))
-                                : CompletableFuture.completedFuture(Optional.empty())));
+        .thenCompose(stat ->
+            isAsExpected(change)
+                .thenCompose(same ->
+                    same
+                        ? CopiedAcl.of(client, path)
+                            .thenCompose(
+                                acl -> commit(change, stat.map(Stat::version).orElse(ABSENT), acl))
+                            .thenCompose(done -> answered(change, failures + 1, done))
+                        : CompletableFuture.completedFuture(Optional.empty())));
   }
 
   private CompletableFuture<Boolean> isAsExpected(Change change) {
@@ -277,11 +268,9 @@ public final class Configuration {
         ? CompletableFuture.completedFuture(true)
         : RetriedReads.names(client, historyPath(change.setting()))
             .thenApply(Configuration::inOrder)
-            .thenApply(
-                names ->
-                    !names.isEmpty()
-                        && numberOf(names.get(names.size() - 1))
-                            == change.expected().get().number());
+            .thenApply(names ->
+                !names.isEmpty()
+                    && numberOf(names.get(names.size() - 1)) == change.expected().get().number());
   }
 
   private CompletableFuture<TransactionOutcome> commit(Change change, int version, List<Acl> acl) {
@@ -334,17 +323,15 @@ public final class Configuration {
    */
   private CompletableFuture<Revision> find(Change change) {
     return entries(change.setting())
-        .thenApply(
-            entries -> {
-              for (Entry entry : entries) {
-                if (entry.id().equals(change.id())) {
-                  return entry.revision();
-                }
-              }
-              Revision oldest =
-                  entries.isEmpty() ? revision(change, 1, 0) : entries.get(0).revision();
-              return revision(change, oldest.number() - 1, oldest.time().toEpochMilli());
-            });
+        .thenApply(entries -> {
+          for (Entry entry : entries) {
+            if (entry.id().equals(change.id())) {
+              return entry.revision();
+            }
+          }
+          Revision oldest = entries.isEmpty() ? revision(change, 1, 0) : entries.get(0).revision();
+          return revision(change, oldest.number() - 1, oldest.time().toEpochMilli());
+        });
   }
 
   private Revision revision(Change change, long number, long timeMs) {
@@ -365,16 +352,14 @@ public final class Configuration {
     String path = historyPath(setting);
     return RetriedReads.names(client, path)
         .thenCompose(names -> RetriedReads.nodes(client, path, inOrder(names)))
-        .thenApply(
-            found ->
-                found.entrySet().stream()
-                    .map(
-                        entry ->
-                            parse(
-                                entry.getKey(),
-                                RetriedReads.text(entry.getValue()),
-                                entry.getValue().stat().ctimeMs()))
-                    .toList());
+        .thenApply(found ->
+            found.entrySet().stream()
+                .map(entry ->
+                    parse(
+                        entry.getKey(),
+                        RetriedReads.text(entry.getValue()),
+                        entry.getValue().stat().ctimeMs()))
+                .toList());
   }
 
   private static List<String> inOrder(List<String> names) {
@@ -415,11 +400,10 @@ public final class Configuration {
     String path = historyPath(setting);
     RetriedReads.names(client, path)
         .thenApply(Configuration::inOrder)
-        .thenAccept(
-            names -> {
-              for (String name : names.subList(0, Math.max(0, names.size() - kept))) {
-                client.delete(Paths.child(path, name), ConclaveClient.ANY_VERSION);
-              }
-            });
+        .thenAccept(names -> {
+          for (String name : names.subList(0, Math.max(0, names.size() - kept))) {
+            client.delete(Paths.child(path, name), ConclaveClient.ANY_VERSION);
+          }
+        });
   }
 }

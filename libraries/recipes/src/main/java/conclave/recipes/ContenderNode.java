@@ -95,30 +95,28 @@ final class ContenderNode implements Attempt<Held>, Held {
   private ContenderNode enter(
       CompletableFuture<Created> creation,
       CompletableFuture<? extends @Nullable Outcome<Children>> firstListing) {
-    creation.whenComplete(
-        (made, failure) -> {
-          if (made == null) {
-            failed(failure);
-            return;
-          }
-          node = made;
-          token = token == 0 ? made.stat().czxid() : token;
-          if (finished) {
-            RecipeCalls.remove(client, made.path(), left);
-            return;
-          }
-          sessionId = client.sessionId();
-          firstListing.whenComplete(
-              (children, problem) -> {
-                // The list may be from before the creation, which had to be repeated.
-                Verdict verdict = children == null ? null : judge(made, children);
-                if (verdict == null) {
-                  checkTurn(made);
-                } else {
-                  act(made, verdict);
-                }
-              });
-        });
+    creation.whenComplete((made, failure) -> {
+      if (made == null) {
+        failed(failure);
+        return;
+      }
+      node = made;
+      token = token == 0 ? made.stat().czxid() : token;
+      if (finished) {
+        RecipeCalls.remove(client, made.path(), left);
+        return;
+      }
+      sessionId = client.sessionId();
+      firstListing.whenComplete((children, problem) -> {
+        // The list may be from before the creation, which had to be repeated.
+        Verdict verdict = children == null ? null : judge(made, children);
+        if (verdict == null) {
+          checkTurn(made);
+        } else {
+          act(made, verdict);
+        }
+      });
+    });
     return this;
   }
 

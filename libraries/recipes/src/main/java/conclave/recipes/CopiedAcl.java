@@ -18,13 +18,12 @@ final class CopiedAcl {
   /** Returns the default ACL if the znode doesn't exist. */
   static CompletableFuture<List<Acl>> of(ConclaveClient client, String path) {
     return RecipeCalls.untilAnswered(client, () -> client.getAcl(path))
-        .thenApply(
-            found ->
-                found
-                    .value()
-                    .filter(acl -> !acl.isEmpty())
-                    .map(CopiedAcl::usable)
-                    .orElse(client.defaultAcl()));
+        .thenApply(found ->
+            found
+                .value()
+                .filter(acl -> !acl.isEmpty())
+                .map(CopiedAcl::usable)
+                .orElse(client.defaultAcl()));
   }
 
   /**

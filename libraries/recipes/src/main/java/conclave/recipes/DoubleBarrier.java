@@ -165,21 +165,19 @@ public final class DoubleBarrier {
             session.exists(mark),
             (barrier, found) ->
                 barrier.value().filter(it -> found.filter(s -> s.czxid() == markZxid).isPresent()))
-        .thenCompose(
-            barrier ->
-                barrier.isEmpty()
-                    ? CompletableFuture.<Void>completedFuture(null)
-                    : session
-                        .transaction()
-                        .setData(path, barrier.get().data(), barrier.get().stat().version())
-                        .delete(mark, ConclaveClient.ANY_VERSION)
-                        .commit()
-                        .thenCompose(
-                            outcome ->
-                                outcome.isCommitted() || outcome.was(Refusal.BAD_VERSION)
-                                    ? removeMark(session, path, markZxid)
-                                    // There is no permission to write the barrier's znode.
-                                    : session.deleteSurely(mark, markZxid)));
+        .thenCompose(barrier ->
+            barrier.isEmpty()
+                ? CompletableFuture.<Void>completedFuture(null)
+                : session
+                    .transaction()
+                    .setData(path, barrier.get().data(), barrier.get().stat().version())
+                    .delete(mark, ConclaveClient.ANY_VERSION)
+                    .commit()
+                    .thenCompose(outcome ->
+                        outcome.isCommitted() || outcome.was(Refusal.BAD_VERSION)
+                            ? removeMark(session, path, markZxid)
+                            // There is no permission to write the barrier's znode.
+                            : session.deleteSurely(mark, markZxid)));
   }
 
   /** Leaves and blocks until all members have begun to leave. */
@@ -211,16 +209,15 @@ public final class DoubleBarrier {
 
     Leaving begin() {
       own.gone()
-          .whenComplete(
-              (gone, failure) -> {
-                if (failure != null) {
-                  failed(failure);
-                } else if (own.round() == 0) {
-                  ended.complete(true);
-                } else {
-                  look(own.round());
-                }
-              });
+          .whenComplete((gone, failure) -> {
+            if (failure != null) {
+              failed(failure);
+            } else if (own.round() == 0) {
+              ended.complete(true);
+            } else {
+              look(own.round());
+            }
+          });
       return this;
     }
 
@@ -250,14 +247,13 @@ public final class DoubleBarrier {
             List<String> there = membersOf(read.value().map(Children::names).orElse(List.of()));
             if (there.isEmpty()) {
               RecipeCalls.untilAnswered(session, () -> removeMark(session, path, round))
-                  .whenComplete(
-                      (removed, failure) -> {
-                        if (failure == null) {
-                          end();
-                        } else {
-                          failed(failure);
-                        }
-                      });
+                  .whenComplete((removed, failure) -> {
+                    if (failure == null) {
+                      end();
+                    } else {
+                      failed(failure);
+                    }
+                  });
             } else if (waits) {
               awaitEndOf(there.get(0), round);
             } else {

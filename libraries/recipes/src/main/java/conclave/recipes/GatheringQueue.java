@@ -135,10 +135,8 @@ public final class GatheringQueue {
           () ->
               RetriedReads.names(session, path)
                   .thenApply(names -> names.stream().filter(n -> n.startsWith(MEMBER)).toList())
-                  .thenCompose(
-                      names ->
-                          RetriedReads.nodes(
-                              session, path, names.size() < size ? List.of() : names)),
+                  .thenCompose(names ->
+                      RetriedReads.nodes(session, path, names.size() < size ? List.of() : names)),
           found -> {
             if (found.size() >= size) {
               start(found, failures);
@@ -161,13 +159,12 @@ public final class GatheringQueue {
                 name -> transaction.check(Paths.child(path, name), ConclaveClient.ANY_VERSION));
             transaction.create(
                 startPath, String.join("\n", names).getBytes(UTF_8), CreateMode.PERSISTENT);
-            members.forEach(
-                (name, node) -> {
-                  if (names.contains(name)) {
-                    transaction.create(
-                        Paths.child(startPath, name), node.data(), CreateMode.PERSISTENT);
-                  }
-                });
+            members.forEach((name, node) -> {
+              if (names.contains(name)) {
+                transaction.create(
+                    Paths.child(startPath, name), node.data(), CreateMode.PERSISTENT);
+              }
+            });
             return transaction.commit();
           },
           outcome -> {
@@ -182,14 +179,12 @@ public final class GatheringQueue {
       return RetriedReads.node(session, startPath)
           .thenApply(found -> found.map(RetriedReads::text).map(text -> text.split("\n")))
           .thenApply(names -> List.of(names.orElse(new String[0])))
-          .thenCompose(
-              names ->
-                  RetriedReads.nodes(session, startPath, names)
-                      .thenApply(
-                          members ->
-                              new Start(
-                                  members.values().stream().map(RetriedReads::data).toList(),
-                                  names.indexOf(Paths.name(member)))));
+          .thenCompose(names ->
+              RetriedReads.nodes(session, startPath, names)
+                  .thenApply(members ->
+                      new Start(
+                          members.values().stream().map(RetriedReads::data).toList(),
+                          names.indexOf(Paths.name(member)))));
     }
 
     private void end(Start start) {

@@ -103,13 +103,12 @@ public final class Group implements AutoCloseable {
     NavigableMap<String, Member> members = new TreeMap<>();
     cache
         .nodes()
-        .forEach(
-            (at, node) -> {
-              if (!at.equals(path)) {
-                Member member = memberOf(at, node);
-                members.put(member.id(), member);
-              }
-            });
+        .forEach((at, node) -> {
+          if (!at.equals(path)) {
+            Member member = memberOf(at, node);
+            members.put(member.id(), member);
+          }
+        });
     return Collections.unmodifiableNavigableMap(members);
   }
 
@@ -126,11 +125,10 @@ public final class Group implements AutoCloseable {
   public Registration onChange(Consumer<Event> listener) {
     client
         .executor()
-        .execute(
-            () -> {
-              members().values().forEach(member -> UserCode.notify(listener, new Joined(member)));
-              listeners.add(listener);
-            });
+        .execute(() -> {
+          members().values().forEach(member -> UserCode.notify(listener, new Joined(member)));
+          listeners.add(listener);
+        });
     return () -> listeners.remove(listener);
   }
 
@@ -155,19 +153,17 @@ public final class Group implements AutoCloseable {
     Registration end = client.onEnd(met::completeExceptionally);
     client
         .executor()
-        .execute(
-            () -> {
-              if (closed) {
-                met.completeExceptionally(new CancellationException("the group was closed"));
-              }
-              waiting.put(met, look);
-              look.run();
-              met.whenComplete(
-                  (done, failure) -> {
-                    waiting.remove(met);
-                    end.close();
-                  });
-            });
+        .execute(() -> {
+          if (closed) {
+            met.completeExceptionally(new CancellationException("the group was closed"));
+          }
+          waiting.put(met, look);
+          look.run();
+          met.whenComplete((done, failure) -> {
+            waiting.remove(met);
+            end.close();
+          });
+        });
     return met;
   }
 
@@ -177,16 +173,13 @@ public final class Group implements AutoCloseable {
     cache.close();
     client
         .executor()
-        .execute(
-            () -> {
-              closed = true;
-              waiting
-                  .keySet()
-                  .forEach(
-                      met ->
-                          met.completeExceptionally(
-                              new CancellationException("the group was closed")));
-            });
+        .execute(() -> {
+          closed = true;
+          waiting
+              .keySet()
+              .forEach(met ->
+                  met.completeExceptionally(new CancellationException("the group was closed")));
+        });
   }
 
   private void changed(Cache.Change change) {

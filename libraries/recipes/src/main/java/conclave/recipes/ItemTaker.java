@@ -160,14 +160,13 @@ final class ItemTaker {
                   CompletableFuture<Void> synced =
                       RecipeCalls.untilAnswered(client, () -> client.sync(names.path()));
                   call.whenComplete((item, failure) -> synced.cancel(false));
-                  synced.whenComplete(
-                      (done, failure) -> {
-                        if (failure == null) {
-                          next.run();
-                        } else {
-                          call.completeExceptionally(ConclaveException.causeOf(failure));
-                        }
-                      });
+                  synced.whenComplete((done, failure) -> {
+                    if (failure == null) {
+                      next.run();
+                    } else {
+                      call.completeExceptionally(ConclaveException.causeOf(failure));
+                    }
+                  });
                 }));
   }
 
@@ -209,12 +208,11 @@ final class ItemTaker {
     }
     // Without a connection the answer may take any time. If the item was deleted, it is put back.
     Registration session =
-        client.onSession(
-            event -> {
-              if (!event.state().isConnected()) {
-                call.giveNothing.run();
-              }
-            });
+        client.onSession(event -> {
+          if (!event.state().isConnected()) {
+            call.giveNothing.run();
+          }
+        });
     call.future.whenComplete((item, failure) -> session.close());
   }
 
@@ -237,16 +235,15 @@ final class ItemTaker {
       return;
     }
     RecipeCalls.untilAnswered(client, () -> find(first.get(0)))
-        .whenComplete(
-            (found, failure) -> {
-              if (failure != null) {
-                future.completeExceptionally(ConclaveException.causeOf(failure));
-              } else if (found.isPresent()) {
-                future.complete(Optional.of(found.get().items().get(0)));
-              } else {
-                peekNext(future);
-              }
-            });
+        .whenComplete((found, failure) -> {
+          if (failure != null) {
+            future.completeExceptionally(ConclaveException.causeOf(failure));
+          } else if (found.isPresent()) {
+            future.complete(Optional.of(found.get().items().get(0)));
+          } else {
+            peekNext(future);
+          }
+        });
   }
 
   /** Fails the waiting calls; completes when no item is being taken or put back. */
@@ -300,26 +297,24 @@ final class ItemTaker {
     busy = true;
     settled =
         read(chosen)
-            .thenCompose(
-                found -> {
-                  CompletableFuture<?> removed = remove(found);
-                  // A call may be cancelled meanwhile, and then its item must be put back.
-                  client.delayClose(removed);
-                  return removed;
-                })
-            .handle(
-                (done, failure) -> {
-                  busy = false;
-                  if (failure == null) {
-                    failures = 0;
-                    takeNext();
-                  } else if (RecipeCalls.isPassing(ConclaveException.causeOf(failure))) {
-                    RecipeCalls.later(client, ++failures, this::takeNext, client.newFuture());
-                  } else {
-                    failAll(ConclaveException.causeOf(failure));
-                  }
-                  return null;
-                });
+            .thenCompose(found -> {
+              CompletableFuture<?> removed = remove(found);
+              // A call may be cancelled meanwhile, and then its item must be put back.
+              client.delayClose(removed);
+              return removed;
+            })
+            .handle((done, failure) -> {
+              busy = false;
+              if (failure == null) {
+                failures = 0;
+                takeNext();
+              } else if (RecipeCalls.isPassing(ConclaveException.causeOf(failure))) {
+                RecipeCalls.later(client, ++failures, this::takeNext, client.newFuture());
+              } else {
+                failAll(ConclaveException.causeOf(failure));
+              }
+              return null;
+            });
   }
 
   private CompletableFuture<List<Found>> read(List<String> chosen) {
@@ -340,23 +335,21 @@ final class ItemTaker {
   private CompletableFuture<Optional<Found>> find(String name) {
     return client
         .getData(names.pathOf(name))
-        .thenApply(
-            outcome -> {
-              Node node = outcome.orNullIf(Refusal.NO_NODE);
-              List<byte[]> items = node == null ? null : format.decode(node.data());
-              if (node != null && items != null && !items.isEmpty()) {
-                return Optional.of(
-                    new Found(
-                        name, node.stat().version(), client.defaultAcl(), items, items.size()));
-              }
-              if (node == null) {
-                names.missed();
-              } else {
-                LOG.warn("Ignoring {}: not an item of this queue", names.pathOf(name));
-              }
-              names.remove(name);
-              return Optional.empty();
-            });
+        .thenApply(outcome -> {
+          Node node = outcome.orNullIf(Refusal.NO_NODE);
+          List<byte[]> items = node == null ? null : format.decode(node.data());
+          if (node != null && items != null && !items.isEmpty()) {
+            return Optional.of(
+                new Found(name, node.stat().version(), client.defaultAcl(), items, items.size()));
+          }
+          if (node == null) {
+            names.missed();
+          } else {
+            LOG.warn("Ignoring {}: not an item of this queue", names.pathOf(name));
+          }
+          names.remove(name);
+          return Optional.empty();
+        });
   }
 
   private CompletableFuture<?> remove(List<Found> found) {
@@ -377,25 +370,24 @@ final class ItemTaker {
     boolean mayBeSent = !client.isEnded();
     return journal
         .make(transaction -> taken.forEach(item -> addRemoval(transaction, item)))
-        .handle(
-            (outcome, failure) -> {
-              if (outcome instanceof TransactionOutcome.Committed) {
-                return handOut(taken);
-              }
-              takeBackCalls();
-              if (outcome instanceof TransactionOutcome.RolledBack refused) {
-                List<Found> rest = new ArrayList<>(found);
-                rest.remove(refused(taken.get(refused.index()), refused));
-                return remove(rest);
-              }
-              if (mayBeSent && client.isEnded()) {
-                LOG.warn(
-                    "The items {} of {} may be lost: the client has ended while it was taking them",
-                    taken.stream().map(Found::name).toList(),
-                    names.path());
-              }
-              return CompletableFuture.failedFuture(ConclaveException.causeOf(failure));
-            })
+        .handle((outcome, failure) -> {
+          if (outcome instanceof TransactionOutcome.Committed) {
+            return handOut(taken);
+          }
+          takeBackCalls();
+          if (outcome instanceof TransactionOutcome.RolledBack refused) {
+            List<Found> rest = new ArrayList<>(found);
+            rest.remove(refused(taken.get(refused.index()), refused));
+            return remove(rest);
+          }
+          if (mayBeSent && client.isEnded()) {
+            LOG.warn(
+                "The items {} of {} may be lost: the client has ended while it was taking them",
+                taken.stream().map(Found::name).toList(),
+                names.path());
+          }
+          return CompletableFuture.failedFuture(ConclaveException.causeOf(failure));
+        })
         .thenCompose(next -> next);
   }
 
@@ -455,17 +447,15 @@ final class ItemTaker {
     return journal
         .make(
             transaction -> transaction.create(names.pathOf(name), data, CreateMode.PERSISTENT, acl))
-        .thenCompose(
-            outcome ->
-                outcome.isCommitted()
-                    ? CompletableFuture.<Void>completedFuture(null)
-                    // Other items of its znode are still there, or the queue was deleted.
-                    : offers.add(format.prefix(name), data, acl))
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.error("The item {} is lost: cannot return it to the queue", name, failure);
-              }
-            });
+        .thenCompose(outcome ->
+            outcome.isCommitted()
+                ? CompletableFuture.<Void>completedFuture(null)
+                // Other items of its znode are still there, or the queue was deleted.
+                : offers.add(format.prefix(name), data, acl))
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            LOG.error("The item {} is lost: cannot return it to the queue", name, failure);
+          }
+        });
   }
 }

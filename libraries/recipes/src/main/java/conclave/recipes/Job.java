@@ -74,17 +74,16 @@ public final class Job {
     // A repetition sends the latest text, because it may follow a later report.
     return RecipeCalls.untilAnswered(client, () -> assignments.report(assignment, latestProgress))
         .<Void>thenApply(outcome -> null)
-        .exceptionally(
-            failure -> {
-              Throwable cause = ConclaveException.causeOf(failure);
-              if (cause instanceof TooLargeException tooLarge) {
-                throw tooLarge;
-              }
-              if (Failure.of(client, cause) == Failure.REFUSED) {
-                LOG.warn("Cannot report the progress of task {}: {}", task(), cause.getMessage());
-              }
-              return null;
-            });
+        .exceptionally(failure -> {
+          Throwable cause = ConclaveException.causeOf(failure);
+          if (cause instanceof TooLargeException tooLarge) {
+            throw tooLarge;
+          }
+          if (Failure.of(client, cause) == Failure.REFUSED) {
+            LOG.warn("Cannot report the progress of task {}: {}", task(), cause.getMessage());
+          }
+          return null;
+        });
   }
 
   Assignment assignment() {

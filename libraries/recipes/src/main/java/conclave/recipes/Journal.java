@@ -195,12 +195,11 @@ final class Journal {
         () -> client.delete(journal, ConclaveClient.ANY_VERSION);
     return deletion
         .get()
-        .whenComplete(
-            (deleted, failure) -> {
-              if (failure != null && RecipeCalls.isPassing(ConclaveException.causeOf(failure))) {
-                RecipeCalls.untilAnswered(client, deletion);
-              }
-            });
+        .whenComplete((deleted, failure) -> {
+          if (failure != null && RecipeCalls.isPassing(ConclaveException.causeOf(failure))) {
+            RecipeCalls.untilAnswered(client, deletion);
+          }
+        });
   }
 
   private void beginNext() {
@@ -247,13 +246,12 @@ final class Journal {
         (outcome, failure) -> onThread(() -> answered(change, last, outcome, failure)));
     change
         .givenUp()
-        .whenComplete(
-            (result, failure) -> {
-              // The client drops a cancelled request that waits for a connection.
-              if (!request.isDone() && !client.currentState().isConnected()) {
-                request.cancel(false);
-              }
-            });
+        .whenComplete((result, failure) -> {
+          // The client drops a cancelled request that waits for a connection.
+          if (!request.isDone() && !client.currentState().isConnected()) {
+            request.cancel(false);
+          }
+        });
   }
 
   private void answered(
@@ -264,17 +262,15 @@ final class Journal {
         version = ABSENT;
         client
             .ensureContainer(directory)
-            .whenComplete(
-                (made, trouble) ->
-                    onThread(
-                        () -> {
-                          if (trouble == null
-                              || RecipeCalls.isPassing(ConclaveException.causeOf(trouble))) {
-                            attempt(change);
-                          } else {
-                            finish(change, null, trouble);
-                          }
-                        }));
+            .whenComplete((made, trouble) ->
+                onThread(() -> {
+                  if (trouble == null
+                      || RecipeCalls.isPassing(ConclaveException.causeOf(trouble))) {
+                    attempt(change);
+                  } else {
+                    finish(change, null, trouble);
+                  }
+                }));
       } else if (refused.because(Refusal.BAD_VERSION) || refused.because(Refusal.NODE_EXISTS)) {
         findOut(change);
       } else {
@@ -305,16 +301,14 @@ final class Journal {
     inDoubt = true;
     RecipeCalls.untilAnswered(
             client, () -> client.sync(path).thenCompose(s -> client.getData(path)))
-        .whenComplete(
-            (read, failure) ->
-                onThread(
-                    () -> {
-                      if (read == null) {
-                        finish(change, null, failure);
-                      } else {
-                        wasRead(change, read.orNullIf(Refusal.NO_NODE));
-                      }
-                    }));
+        .whenComplete((read, failure) ->
+            onThread(() -> {
+              if (read == null) {
+                finish(change, null, failure);
+              } else {
+                wasRead(change, read.orNullIf(Refusal.NO_NODE));
+              }
+            }));
   }
 
   private void wasRead(Change change, @Nullable Node node) {
@@ -333,16 +327,14 @@ final class Journal {
       finish(change, null, new IllegalStateException(message));
     } else {
       RecipeCalls.untilAnswered(client, () -> writeNotDone(node))
-          .whenComplete(
-              (written, failure) ->
-                  onThread(
-                      () -> {
-                        if (failure == null) {
-                          findOut(change);
-                        } else {
-                          finish(change, null, failure);
-                        }
-                      }));
+          .whenComplete((written, failure) ->
+              onThread(() -> {
+                if (failure == null) {
+                  findOut(change);
+                } else {
+                  finish(change, null, failure);
+                }
+              }));
     }
   }
 
@@ -398,12 +390,11 @@ final class Journal {
   private void removeIfStale(String journal, long nowMs) {
     client
         .exists(journal)
-        .thenAccept(
-            stat -> {
-              if (stat.isPresent() && nowMs - stat.get().mtimeMs() > staleAfter.toMillis()) {
-                client.delete(journal, stat.get().version());
-              }
-            });
+        .thenAccept(stat -> {
+          if (stat.isPresent() && nowMs - stat.get().mtimeMs() > staleAfter.toMillis()) {
+            client.delete(journal, stat.get().version());
+          }
+        });
   }
 
   private void onThread(Runnable task) {

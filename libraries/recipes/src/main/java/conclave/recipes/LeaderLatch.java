@@ -76,11 +76,10 @@ public final class LeaderLatch implements Registration {
   public Registration onChange(LeaderListener listener) {
     client
         .executor()
-        .execute(
-            () -> {
-              listeners.add(listener);
-              term().ifPresent(listener::elected);
-            });
+        .execute(() -> {
+          listeners.add(listener);
+          term().ifPresent(listener::elected);
+        });
     return () -> listeners.remove(listener);
   }
 
@@ -116,11 +115,10 @@ public final class LeaderLatch implements Registration {
     term().ifPresent(call::complete);
     // A candidate that isn't started doesn't notice the client's end.
     Registration end = client.onEnd(call::completeExceptionally);
-    call.whenComplete(
-        (term, failure) -> {
-          end.close();
-          client.executor().execute(() -> waiting.remove(call));
-        });
+    call.whenComplete((term, failure) -> {
+      end.close();
+      client.executor().execute(() -> waiting.remove(call));
+    });
   }
 
   /** Blocks until this candidate leads. */
@@ -151,14 +149,11 @@ public final class LeaderLatch implements Registration {
   public CompletableFuture<Void> resign() {
     client
         .executor()
-        .execute(
-            () -> {
-              closed = true;
-              complete(
-                  call ->
-                      call.completeExceptionally(
-                          new IllegalStateException("the candidate was closed")));
-            });
+        .execute(() -> {
+          closed = true;
+          complete(call ->
+              call.completeExceptionally(new IllegalStateException("the candidate was closed")));
+        });
     return candidate.resign();
   }
 

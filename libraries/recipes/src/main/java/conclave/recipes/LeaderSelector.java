@@ -84,17 +84,16 @@ public final class LeaderSelector implements Registration {
     return term -> {
       CompletableFuture<Void> done = new CompletableFuture<>();
       Thread thread =
-          threads.newThread(
-              () -> {
-                try {
-                  work.lead(term);
-                  done.complete(null);
-                } catch (Throwable e) {
-                  // Also after an Error: a future that never completes would keep the leadership
-                  // without any work.
-                  done.completeExceptionally(e);
-                }
-              });
+          threads.newThread(() -> {
+            try {
+              work.lead(term);
+              done.complete(null);
+            } catch (Throwable e) {
+              // Also after an Error: a future that never completes would keep the leadership
+              // without any work.
+              done.completeExceptionally(e);
+            }
+          });
       thread.start();
       ReadOnlyFuture.atOnce(term.lost(), loss -> thread.interrupt());
       return new Interruptible(done, thread::interrupt);
@@ -107,14 +106,13 @@ public final class LeaderSelector implements Registration {
 
     Interruptible(CompletionStage<?> done, Runnable interrupt) {
       this.interrupt = interrupt;
-      done.whenComplete(
-          (nothing, failure) -> {
-            if (failure == null) {
-              complete(null);
-            } else {
-              completeExceptionally(failure);
-            }
-          });
+      done.whenComplete((nothing, failure) -> {
+        if (failure == null) {
+          complete(null);
+        } else {
+          completeExceptionally(failure);
+        }
+      });
     }
 
     @Override

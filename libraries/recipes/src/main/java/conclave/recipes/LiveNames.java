@@ -72,17 +72,16 @@ final class LiveNames implements WatchListener {
     end = client.onEnd(this::fail);
     RecipeCalls.untilAnswered(
             client, () -> client.addWatch(path, WatchMode.PERSISTENT_RECURSIVE, this))
-        .whenComplete(
-            (set, failure) -> {
-              if (set != null && closed) {
-                set.close();
-              } else if (set != null) {
-                watch = set;
-                list();
-              } else {
-                fail(failure);
-              }
-            });
+        .whenComplete((set, failure) -> {
+          if (set != null && closed) {
+            set.close();
+          } else if (set != null) {
+            watch = set;
+            list();
+          } else {
+            fail(failure);
+          }
+        });
   }
 
   /** Whether the names are known. False while they are listed again for a new connection. */

@@ -121,10 +121,9 @@ public final class LivenessMonitor implements AutoCloseable {
   /** Whether all expected members are present and no member is flapping. */
   public boolean isHealthy() {
     return statuses().stream()
-        .allMatch(
-            status ->
-                !status.flapping()
-                    && (status.state() == State.PRESENT || !expected.contains(status.id())));
+        .allMatch(status ->
+            !status.flapping()
+                && (status.state() == State.PRESENT || !expected.contains(status.id())));
   }
 
   /** A report as text: a summary, and a line for each member. */

@@ -127,13 +127,12 @@ final class MessageFeed {
   void stop() {
     client
         .executor()
-        .execute(
-            () -> {
-              stopped = true;
-              if (names != null) {
-                names.close();
-              }
-            });
+        .execute(() -> {
+          stopped = true;
+          if (names != null) {
+            names.close();
+          }
+        });
   }
 
   /** Delivers no further message; completes when the subscriber has processed the current one. */
@@ -236,29 +235,28 @@ final class MessageFeed {
   private void delivered(String name, @Nullable Throwable failure) {
     client
         .executor()
-        .execute(
-            () -> {
-              busy = false;
-              if (stopped) {
-                return;
-              }
-              if (failure == null) {
-                retries.succeeded();
-                position = number(name, position);
-                dealtWith.accept(position);
-                next();
-              } else if (!client.isEnded()) {
-                requested.clear();
-                LOG.warn(
-                    "Message {} of {} was not processed, and will be delivered again",
-                    name,
-                    messages,
-                    failure);
-                retries.later(this::next);
-              }
-              if (finished != null && !busy) {
-                finished.complete(null);
-              }
-            });
+        .execute(() -> {
+          busy = false;
+          if (stopped) {
+            return;
+          }
+          if (failure == null) {
+            retries.succeeded();
+            position = number(name, position);
+            dealtWith.accept(position);
+            next();
+          } else if (!client.isEnded()) {
+            requested.clear();
+            LOG.warn(
+                "Message {} of {} was not processed, and will be delivered again",
+                name,
+                messages,
+                failure);
+            retries.later(this::next);
+          }
+          if (finished != null && !busy) {
+            finished.complete(null);
+          }
+        });
   }
 }

@@ -80,23 +80,22 @@ public final class MultiLock {
     }
     CompletableFuture<Held> acquiring = next.get().acquire();
     result.whenComplete((locked, failure) -> acquiring.cancel(false));
-    acquiring.whenComplete(
-        (granted, failure) -> {
-          if (granted == null) {
-            releaseAll(held.values());
-            result.completeExceptionally(ConclaveException.causeOf(failure));
-            return;
-          }
-          Map<String, Held> more = new LinkedHashMap<>(held);
-          more.put(next.get().queue().path(), granted);
-          if (result.isDone()) {
-            releaseAll(more.values());
-          } else if (more.values().stream().anyMatch(each -> each.lost().isDone())) {
-            releaseAll(more.values()).whenComplete((gone, problem) -> next(Map.of(), result));
-          } else {
-            next(more, result);
-          }
-        });
+    acquiring.whenComplete((granted, failure) -> {
+      if (granted == null) {
+        releaseAll(held.values());
+        result.completeExceptionally(ConclaveException.causeOf(failure));
+        return;
+      }
+      Map<String, Held> more = new LinkedHashMap<>(held);
+      more.put(next.get().queue().path(), granted);
+      if (result.isDone()) {
+        releaseAll(more.values());
+      } else if (more.values().stream().anyMatch(each -> each.lost().isDone())) {
+        releaseAll(more.values()).whenComplete((gone, problem) -> next(Map.of(), result));
+      } else {
+        next(more, result);
+      }
+    });
   }
 
   /** Acquires all locks and blocks until then. An interrupt withdraws the request. */

@@ -85,24 +85,22 @@ final class NamedSubscriber implements Registration {
   public void close() {
     client
         .executor()
-        .execute(
-            () -> {
-              takeNoMore();
-              endTurn();
-            });
+        .execute(() -> {
+          takeNoMore();
+          endTurn();
+        });
   }
 
   @Override
   public CompletableFuture<Boolean> stop(Duration within) {
     client
         .executor()
-        .execute(
-            () -> {
-              takeNoMore();
-              if (turn != null) {
-                turn.feed.finish().thenRun(turn::end);
-              }
-            });
+        .execute(() -> {
+          takeNoMore();
+          if (turn != null) {
+            turn.feed.finish().thenRun(turn::end);
+          }
+        });
     return Stopping.within(client, within, left, this::endTurn);
   }
 
@@ -111,14 +109,13 @@ final class NamedSubscriber implements Registration {
     client.delayClose(left);
     waiting.cancel(false);
     Turn last = turn;
-    attempt.whenComplete(
-        (over, failure) -> {
-          if (last == null || last.saved == last.toSave) {
-            left.complete(null);
-          } else {
-            left.completeExceptionally(new IllegalStateException(cursor + " wasn't stored"));
-          }
-        });
+    attempt.whenComplete((over, failure) -> {
+      if (last == null || last.saved == last.toSave) {
+        left.complete(null);
+      } else {
+        left.completeExceptionally(new IllegalStateException(cursor + " wasn't stored"));
+      }
+    });
   }
 
   /** Returns whether the subscriber is still processing a message. */
@@ -143,26 +140,24 @@ final class NamedSubscriber implements Registration {
     ConclaveClient bound = client.inThisSession();
     attempt =
         Claim.make(bound, active, mark, this::makeCursor)
-            .thenCompose(
-                token -> {
-                  begun.complete(null);
-                  return token.isPresent()
-                      ? new Turn(bound, token.get()).run()
-                      : waitForTurn().thenApply(free -> null);
-                });
-    attempt.whenComplete(
-        (over, failure) -> {
-          boolean isWithoutRoot =
-              ConclaveException.causeOf(failure) instanceof RefusedException refused
-                  && refused.error() == ErrorCode.NO_NODE;
-          if (stopped || client.isEnded() || isWithoutRoot && !begun.isDone()) {
-            begun.completeExceptionally(ConclaveException.causeOf(failure));
-          } else if (failure == null) {
-            retries.later(this::begin);
-          } else {
-            retries.later(failure, this::begin);
-          }
-        });
+            .thenCompose(token -> {
+              begun.complete(null);
+              return token.isPresent()
+                  ? new Turn(bound, token.get()).run()
+                  : waitForTurn().thenApply(free -> null);
+            });
+    attempt.whenComplete((over, failure) -> {
+      boolean isWithoutRoot =
+          ConclaveException.causeOf(failure) instanceof RefusedException refused
+              && refused.error() == ErrorCode.NO_NODE;
+      if (stopped || client.isEnded() || isWithoutRoot && !begun.isDone()) {
+        begun.completeExceptionally(ConclaveException.causeOf(failure));
+      } else if (failure == null) {
+        retries.later(this::begin);
+      } else {
+        retries.later(failure, this::begin);
+      }
+    });
   }
 
   private CompletableFuture<?> waitForTurn() {
@@ -178,13 +173,12 @@ final class NamedSubscriber implements Registration {
     }
     return RecipeCalls.untilAnswered(client, () -> client.sync(messages))
         .thenCompose(synced -> RetriedReads.names(client, messages))
-        .thenApply(
-            names ->
-                names.stream()
-                    .filter(MessageFeed::isMessage)
-                    .max(SequenceNumber.order(MessageFeed.PREFIX))
-                    .map(name -> MessageFeed.number(name, START))
-                    .orElse(START));
+        .thenApply(names ->
+            names.stream()
+                .filter(MessageFeed::isMessage)
+                .max(SequenceNumber.order(MessageFeed.PREFIX))
+                .map(name -> MessageFeed.number(name, START))
+                .orElse(START));
   }
 
   private CompletableFuture<Void> makeCursor() {
@@ -233,12 +227,11 @@ final class NamedSubscriber implements Registration {
                     : watched.event().thenAccept(event -> {});
               })
           .thenCompose(over -> over)
-          .whenComplete(
-              (over, failure) -> {
-                turn = null;
-                // After a refused read the znode still exists, and would block the next turn.
-                end();
-              });
+          .whenComplete((over, failure) -> {
+            turn = null;
+            // After a refused read the znode still exists, and would block the next turn.
+            end();
+          });
     }
 
     private CompletionStage<?> deliver(Message message) {
@@ -273,24 +266,22 @@ final class NamedSubscriber implements Registration {
                       .check(active, 0)
                       .setData(cursor, text(number), ConclaveClient.ANY_VERSION)
                       .commit())
-          .thenAccept(
-              outcome -> {
-                if (!outcome.was(Refusal.NO_NODE)) {
-                  outcome.orThrow();
-                }
-              })
-          .whenComplete(
-              (done, failure) -> {
-                saving = false;
-                if (failure == null) {
-                  saveRetries.succeeded();
-                  saved = number;
-                  save();
-                } else {
-                  saveRetries.later(failure, this::save);
-                }
-                release();
-              });
+          .thenAccept(outcome -> {
+            if (!outcome.was(Refusal.NO_NODE)) {
+              outcome.orThrow();
+            }
+          })
+          .whenComplete((done, failure) -> {
+            saving = false;
+            if (failure == null) {
+              saveRetries.succeeded();
+              saved = number;
+              save();
+            } else {
+              saveRetries.later(failure, this::save);
+            }
+            release();
+          });
     }
 
     /** Ends the turn when the position is saved or can't be saved. */

@@ -89,11 +89,10 @@ public final class NamingService {
     return journal
         .makeUnless(call, change)
         .thenApply(NamingService::outcomeOf)
-        .exceptionallyCompose(
-            failure -> {
-              Throwable cause = ConclaveException.causeOf(failure);
-              return journal.isRefused(cause) ? alone.get() : CompletableFuture.failedFuture(cause);
-            });
+        .exceptionallyCompose(failure -> {
+          Throwable cause = ConclaveException.causeOf(failure);
+          return journal.isRefused(cause) ? alone.get() : CompletableFuture.failedFuture(cause);
+        });
   }
 
   private static Outcome<Boolean> done(Outcome<?> outcome) {
@@ -136,9 +135,8 @@ public final class NamingService {
                     call,
                     transaction -> transaction.setData(path, data, seen.version()),
                     () -> client.setData(path, data, seen.version()).thenApply(NamingService::done))
-                .thenApply(
-                    outcome ->
-                        outcome.map(done -> new Binding(seen.name(), value, seen.version() + 1))));
+                .thenApply(outcome ->
+                    outcome.map(done -> new Binding(seen.name(), value, seen.version() + 1))));
   }
 
   /** Removes a name; refused with BAD_VERSION when another client has changed its value. */
@@ -187,14 +185,12 @@ public final class NamingService {
                             path, value.getBytes(UTF_8), CreateMode.PERSISTENT_SEQUENTIAL),
                     outcome -> outcome.was(Refusal.NO_NODE),
                     () -> client.ensurePath(Paths.parent(path))))
-        .thenCompose(
-            outcome ->
-                keepCounter(Paths.parent(outcome.orThrow().path())).thenApply(kept -> outcome))
-        .thenApply(
-            outcome -> {
-              int above = root.equals(Paths.ROOT) ? 1 : root.length() + 1;
-              return outcome.orThrow().path().substring(above);
-            });
+        .thenCompose(outcome ->
+            keepCounter(Paths.parent(outcome.orThrow().path())).thenApply(kept -> outcome))
+        .thenApply(outcome -> {
+          int above = root.equals(Paths.ROOT) ? 1 : root.length() + 1;
+          return outcome.orThrow().path().substring(above);
+        });
   }
 
   /** If a lock has created the parent, its deletion would let the numbers begin again. */

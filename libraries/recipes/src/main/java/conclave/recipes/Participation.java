@@ -75,11 +75,10 @@ final class Participation implements Registration {
   public void close() {
     client
         .executor()
-        .execute(
-            () -> {
-              takeNoMore();
-              abandonAll();
-            });
+        .execute(() -> {
+          takeNoMore();
+          abandonAll();
+        });
   }
 
   @Override
@@ -189,12 +188,11 @@ final class Participation implements Registration {
     String id = proposal.id();
     byte[] what = state.proposal();
     if (state.decision().isPresent()) {
-      return UserCode.call(
-              () ->
-                  (state.decision().get().isCommitted()
-                          ? participant.commit(id, what)
-                          : participant.abort(id, what))
-                      .thenApply(done -> done))
+      return UserCode.call(() ->
+              (state.decision().get().isCommitted()
+                      ? participant.commit(id, what)
+                      : participant.abort(id, what))
+                  .thenApply(done -> done))
           .toCompletableFuture()
           .thenRunAsync(() -> prepared.remove(id), client.executor())
           .thenCompose(done -> proposal.markDone(name));
@@ -209,14 +207,13 @@ final class Participation implements Registration {
   private CompletableFuture<Boolean> prepare(Proposal proposal, byte[] what) {
     return UserCode.call(() -> participant.prepare(proposal.id(), what))
         .toCompletableFuture()
-        .exceptionally(
-            failure -> {
-              LOG.warn(
-                  "Participant {} votes no: it failed to prepare proposal {}",
-                  name,
-                  proposal.root(),
-                  ConclaveException.causeOf(failure));
-              return false;
-            });
+        .exceptionally(failure -> {
+          LOG.warn(
+              "Participant {} votes no: it failed to prepare proposal {}",
+              name,
+              proposal.root(),
+              ConclaveException.causeOf(failure));
+          return false;
+        });
   }
 }

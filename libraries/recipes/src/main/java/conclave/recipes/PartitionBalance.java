@@ -84,12 +84,11 @@ final class PartitionBalance {
           free.add(partition);
         }
       }
-      missing.forEach(
-          (member, count) -> {
-            for (int i = 0; i < count; i++) {
-              owners.put(free.remove(), member);
-            }
-          });
+      missing.forEach((member, count) -> {
+        for (int i = 0; i < count; i++) {
+          owners.put(free.remove(), member);
+        }
+      });
     }
   }
 

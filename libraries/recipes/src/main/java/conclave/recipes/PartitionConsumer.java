@@ -111,17 +111,15 @@ public final class PartitionConsumer implements Registration {
     return Started.orClosed(
         RecipeCalls.untilAnswered(client, () -> client.ensurePath(group.ownersPath()))
             .thenCompose(made -> cache.start())
-            .thenCompose(
-                loaded -> {
-                  cache.onChange(change -> lookSoon());
-                  session = client.onSession(this::sessionChanged);
-                  return membership.start();
-                })
-            .thenApply(
-                joined -> {
-                  lookSoon();
-                  return this;
-                }),
+            .thenCompose(loaded -> {
+              cache.onChange(change -> lookSoon());
+              session = client.onSession(this::sessionChanged);
+              return membership.start();
+            })
+            .thenApply(joined -> {
+              lookSoon();
+              return this;
+            }),
         this::close);
   }
 
@@ -132,13 +130,12 @@ public final class PartitionConsumer implements Registration {
   /** The current partitions with their tokens. */
   public SortedMap<Partition, Long> owned() {
     SortedMap<Partition, Long> tokens = new TreeMap<>();
-    owned.forEach(
-        (partition, holding) -> {
-          // The client's thread may be blocked, and learn of a lost session late.
-          if (!holding.bound.certainFor().isZero()) {
-            tokens.put(partition, holding.token);
-          }
-        });
+    owned.forEach((partition, holding) -> {
+      // The client's thread may be blocked, and learn of a lost session late.
+      if (!holding.bound.certainFor().isZero()) {
+        tokens.put(partition, holding.token);
+      }
+    });
     return tokens;
   }
 
@@ -210,13 +207,12 @@ public final class PartitionConsumer implements Registration {
   private void lookSoon() {
     client
         .executor()
-        .execute(
-            () -> {
-              if (!lookingSoon) {
-                lookingSoon = true;
-                RecipeCalls.later(client, COALESCE_FOR, this::look, client.newFuture());
-              }
-            });
+        .execute(() -> {
+          if (!lookingSoon) {
+            lookingSoon = true;
+            RecipeCalls.later(client, COALESCE_FOR, this::look, client.newFuture());
+          }
+        });
   }
 
   private void look() {
@@ -252,14 +248,13 @@ public final class PartitionConsumer implements Registration {
     cache.close();
     membership
         .leave()
-        .whenComplete(
-            (left, failure) -> {
-              if (failure == null) {
-                gone.complete(null);
-              } else {
-                gone.completeExceptionally(ConclaveException.causeOf(failure));
-              }
-            });
+        .whenComplete((left, failure) -> {
+          if (failure == null) {
+            gone.complete(null);
+          } else {
+            gone.completeExceptionally(ConclaveException.causeOf(failure));
+          }
+        });
   }
 
   private @Nullable String eldest() {
@@ -279,12 +274,11 @@ public final class PartitionConsumer implements Registration {
     SortedSet<Partition> mine = new TreeSet<>();
     SortedSet<Partition> all = partitions();
     assignment()
-        .forEach(
-            (partition, member) -> {
-              if (member.equals(id) && all.contains(partition)) {
-                mine.add(partition);
-              }
-            });
+        .forEach((partition, member) -> {
+          if (member.equals(id) && all.contains(partition)) {
+            mine.add(partition);
+          }
+        });
     return mine;
   }
 
@@ -333,11 +327,10 @@ public final class PartitionConsumer implements Registration {
     (there == null
             ? bound.create(group.assignmentPath(), json, CreateMode.PERSISTENT)
             : bound.setData(group.assignmentPath(), json, there.stat().version()))
-        .whenComplete(
-            (outcome, failure) -> {
-              planning = false;
-              lookAgain(failure);
-            });
+        .whenComplete((outcome, failure) -> {
+          planning = false;
+          lookAgain(failure);
+        });
   }
 
   /** Checks again after a failure or a refusal, because only a success causes an event. */
@@ -353,27 +346,26 @@ public final class PartitionConsumer implements Registration {
     Holding holding = new Holding(client.inThisSession());
     holdings.put(partition, holding);
     Claim.make(holding.bound, ownerPath(partition), id.getBytes(UTF_8))
-        .whenComplete(
-            (token, failure) -> {
-              if (holdings.get(partition) != holding) {
-                return;
-              }
-              if (token == null || token.isEmpty()) {
-                holdings.remove(partition);
-                lookAgain(failure);
-                return;
-              }
-              retries.succeeded();
-              holding.token = token.get();
-              if (closed || RecipeCalls.hasLostItsSession(client)) {
-                release(partition, holding);
-                return;
-              }
-              holding.phase = Phase.OWNED;
-              owned.put(partition, holding);
-              UserCode.run(() -> listener.assigned(partition, holding.token));
-              lookSoon();
-            });
+        .whenComplete((token, failure) -> {
+          if (holdings.get(partition) != holding) {
+            return;
+          }
+          if (token == null || token.isEmpty()) {
+            holdings.remove(partition);
+            lookAgain(failure);
+            return;
+          }
+          retries.succeeded();
+          holding.token = token.get();
+          if (closed || RecipeCalls.hasLostItsSession(client)) {
+            release(partition, holding);
+            return;
+          }
+          holding.phase = Phase.OWNED;
+          owned.put(partition, holding);
+          UserCode.run(() -> listener.assigned(partition, holding.token));
+          lookSoon();
+        });
   }
 
   private boolean isOfThisSession(Partition partition) {
@@ -386,16 +378,15 @@ public final class PartitionConsumer implements Registration {
   private void revoke(Partition partition, Holding holding) {
     holding.phase = Phase.REVOKING;
     UserCode.call(() -> listener.revoked(partition))
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                LOG.warn(
-                    "Releasing partition {} although its listener failed to revoke it",
-                    partition,
-                    failure);
-              }
-              client.executor().execute(() -> release(partition, holding));
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            LOG.warn(
+                "Releasing partition {} although its listener failed to revoke it",
+                partition,
+                failure);
+          }
+          client.executor().execute(() -> release(partition, holding));
+        });
   }
 
   private void release(Partition partition, Holding holding) {
@@ -405,11 +396,10 @@ public final class PartitionConsumer implements Registration {
     holding.phase = Phase.RELEASING;
     owned.remove(partition);
     Claim.release(holding.bound, ownerPath(partition), holding.token)
-        .thenRun(
-            () -> {
-              holdings.remove(partition, holding);
-              lookSoon();
-            });
+        .thenRun(() -> {
+          holdings.remove(partition, holding);
+          lookSoon();
+        });
   }
 
   /** Notices that another client has deleted the owner's znode. The cache may only lag behind. */
@@ -421,16 +411,15 @@ public final class PartitionConsumer implements Registration {
     }
     holding.verifying = true;
     RecipeCalls.untilAnswered(holding.bound, () -> holding.bound.exists(path))
-        .whenComplete(
-            (found, failure) -> {
-              holding.verifying = false;
-              if (found != null && found.filter(stat -> stat.czxid() == holding.token).isEmpty()) {
-                if (owned.get(partition) == holding) {
-                  LOG.warn("Lost the partition {}: another client has deleted {}", partition, path);
-                }
-                lose(partition, holding);
-              }
-            });
+        .whenComplete((found, failure) -> {
+          holding.verifying = false;
+          if (found != null && found.filter(stat -> stat.czxid() == holding.token).isEmpty()) {
+            if (owned.get(partition) == holding) {
+              LOG.warn("Lost the partition {}: another client has deleted {}", partition, path);
+            }
+            lose(partition, holding);
+          }
+        });
   }
 
   private String ownerPath(Partition partition) {

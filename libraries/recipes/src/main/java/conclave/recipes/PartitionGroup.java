@@ -95,16 +95,13 @@ public final class PartitionGroup {
   /** The current owners. A partition that is being reassigned has none. */
   public CompletableFuture<SortedMap<Partition, Owner>> owners() {
     return RetriedReads.children(client, ownersPath())
-        .thenApply(
-            found -> {
-              SortedMap<Partition, Owner> owners = new TreeMap<>();
-              found.forEach(
-                  (name, node) ->
-                      owners.put(
-                          Partition.parse(name),
-                          new Owner(RetriedReads.text(node), node.stat().czxid())));
-              return owners;
-            });
+        .thenApply(found -> {
+          SortedMap<Partition, Owner> owners = new TreeMap<>();
+          found.forEach((name, node) ->
+              owners.put(
+                  Partition.parse(name), new Owner(RetriedReads.text(node), node.stat().czxid())));
+          return owners;
+        });
   }
 
   String path() {
@@ -130,31 +127,29 @@ public final class PartitionGroup {
   /** {@code {"orders":["host-1","host-2"]}}: the owner of each partition, by its number. */
   static byte[] writeAssignment(SortedMap<Partition, String> assignment) {
     Map<String, List<@Nullable String>> topics = new LinkedHashMap<>();
-    assignment.forEach(
-        (partition, member) -> {
-          List<@Nullable String> owners =
-              topics.computeIfAbsent(partition.topic(), topic -> new ArrayList<>());
-          while (owners.size() < partition.number()) {
-            owners.add(null);
-          }
-          owners.add(member);
-        });
+    assignment.forEach((partition, member) -> {
+      List<@Nullable String> owners =
+          topics.computeIfAbsent(partition.topic(), topic -> new ArrayList<>());
+      while (owners.size() < partition.number()) {
+        owners.add(null);
+      }
+      owners.add(member);
+    });
     return Json.line(topics).getBytes(UTF_8);
   }
 
   static SortedMap<Partition, String> readAssignment(String json) {
     SortedMap<Partition, String> assignment = new TreeMap<>();
     Json.parseObject(json)
-        .forEach(
-            (topic, owners) -> {
-              if (owners instanceof List<?> list) {
-                for (int i = 0; i < list.size(); i++) {
-                  if (list.get(i) instanceof String member) {
-                    assignment.put(new Partition(topic, i), member);
-                  }
-                }
+        .forEach((topic, owners) -> {
+          if (owners instanceof List<?> list) {
+            for (int i = 0; i < list.size(); i++) {
+              if (list.get(i) instanceof String member) {
+                assignment.put(new Partition(topic, i), member);
               }
-            });
+            }
+          }
+        });
     return assignment;
   }
 }

@@ -98,17 +98,16 @@ final class PersistentEphemeralNode {
     CompletableFuture<Void> done = client.newFuture();
     client
         .executor()
-        .execute(
-            () -> {
-              if (closed) {
-                done.completeExceptionally(givenUp());
-                return;
-              }
-              data = next;
-              revision++;
-              writes.add(new Write(revision, done));
-              check();
-            });
+        .execute(() -> {
+          if (closed) {
+            done.completeExceptionally(givenUp());
+            return;
+          }
+          data = next;
+          revision++;
+          writes.add(new Write(revision, done));
+          check();
+        });
     return done;
   }
 
@@ -120,21 +119,20 @@ final class PersistentEphemeralNode {
   CompletableFuture<Void> close() {
     client
         .executor()
-        .execute(
-            () -> {
-              if (closed) {
-                return;
-              }
-              closed = true;
-              RecipeCalls.close(session);
-              retries.cancel();
-              watching.close();
-              existing = null;
-              failAll(givenUp());
-              if (!checking) {
-                remove();
-              }
-            });
+        .execute(() -> {
+          if (closed) {
+            return;
+          }
+          closed = true;
+          RecipeCalls.close(session);
+          retries.cancel();
+          watching.close();
+          existing = null;
+          failAll(givenUp());
+          if (!checking) {
+            remove();
+          }
+        });
     return gone.copy();
   }
 
@@ -172,11 +170,10 @@ final class PersistentEphemeralNode {
     }
     return bound
         .existsAndWatch(path)
-        .thenApply(
-            found -> {
-              watching.await(found, event -> check());
-              return found.value();
-            });
+        .thenApply(found -> {
+          watching.await(found, event -> check());
+          return found.value();
+        });
   }
 
   private CompletableFuture<Void> actOn(ConclaveClient bound, Optional<Stat> seen) {
@@ -208,15 +205,14 @@ final class PersistentEphemeralNode {
                 acl.equals(client.defaultAcl())
                     ? bound.ensureContainer(Paths.parent(path))
                     : createParent(bound, path, CreateMode.CONTAINER))
-        .thenCompose(
-            outcome -> {
-              if (outcome.was(Refusal.NODE_EXISTS)) {
-                again = true;
-                return CompletableFuture.completedFuture(null);
-              }
-              serverRevision = made;
-              return updateData(bound, outcome.orThrow().stat());
-            });
+        .thenCompose(outcome -> {
+          if (outcome.was(Refusal.NODE_EXISTS)) {
+            again = true;
+            return CompletableFuture.completedFuture(null);
+          }
+          serverRevision = made;
+          return updateData(bound, outcome.orThrow().stat());
+        });
   }
 
   private CompletableFuture<Void> updateData(ConclaveClient bound, Stat stat) {
@@ -227,15 +223,14 @@ final class PersistentEphemeralNode {
     }
     return bound
         .setData(path, data, stat.version())
-        .thenAccept(
-            outcome -> {
-              if (outcome.was(Refusal.BAD_VERSION) || outcome.orNullIf(Refusal.NO_NODE) == null) {
-                again = true;
-              } else {
-                serverRevision = written;
-                existsNow(bound, stat);
-              }
-            });
+        .thenAccept(outcome -> {
+          if (outcome.was(Refusal.BAD_VERSION) || outcome.orNullIf(Refusal.NO_NODE) == null) {
+            again = true;
+          } else {
+            serverRevision = written;
+            existsNow(bound, stat);
+          }
+        });
   }
 
   private void existsNow(ConclaveClient bound, Stat stat) {
@@ -288,23 +283,21 @@ final class PersistentEphemeralNode {
   private void remove() {
     ConclaveClient bound = client.inThisSession();
     RecipeCalls.untilAnswered(bound, () -> bound.exists(path))
-        .thenCompose(
-            found ->
-                found.isPresent() && ownSessions.contains(found.get().ephemeralOwner())
-                    ? bound.deleteSurely(path, found.get().czxid())
-                    : CompletableFuture.<Void>completedFuture(null))
-        .whenComplete(
-            (done, failure) -> {
-              Failure kind = failure == null ? null : Failure.of(client, failure);
-              if (kind == null || kind == Failure.CLIENT_ENDED) {
-                gone.complete(null);
-              } else {
-                if (kind == Failure.REFUSED) {
-                  gone.completeExceptionally(ConclaveException.causeOf(failure));
-                }
-                retries.later(failure, this::remove);
-              }
-            });
+        .thenCompose(found ->
+            found.isPresent() && ownSessions.contains(found.get().ephemeralOwner())
+                ? bound.deleteSurely(path, found.get().czxid())
+                : CompletableFuture.<Void>completedFuture(null))
+        .whenComplete((done, failure) -> {
+          Failure kind = failure == null ? null : Failure.of(client, failure);
+          if (kind == null || kind == Failure.CLIENT_ENDED) {
+            gone.complete(null);
+          } else {
+            if (kind == Failure.REFUSED) {
+              gone.completeExceptionally(ConclaveException.causeOf(failure));
+            }
+            retries.later(failure, this::remove);
+          }
+        });
   }
 
   /** Creates the missing ancestors with the ACL, because an open parent permits any deletion. */

@@ -84,13 +84,12 @@ record Proposal(ConclaveClient client, String root) {
             () -> RecipeCalls.untilAnswered(client, () -> create(proposal, names, latestMs)),
             outcome -> outcome.was(Refusal.NO_NODE),
             () -> RecipeCalls.untilAnswered(client, () -> client.ensurePath(Paths.parent(root))))
-        .thenAccept(
-            outcome -> {
-              // The proposal's name is random. If it exists, the first answer was lost.
-              if (!outcome.was(Refusal.NODE_EXISTS)) {
-                outcome.orThrow();
-              }
-            });
+        .thenAccept(outcome -> {
+          // The proposal's name is random. If it exists, the first answer was lost.
+          if (!outcome.was(Refusal.NODE_EXISTS)) {
+            outcome.orThrow();
+          }
+        });
   }
 
   private CompletableFuture<TransactionOutcome> create(
@@ -117,31 +116,27 @@ record Proposal(ConclaveClient client, String root) {
    */
   CompletableFuture<State> state() {
     return RecipeCalls.untilAnswered(client, () -> client.sync(root))
-        .thenCompose(
-            synced -> {
-              var proposal = RetriedReads.node(client, root);
-              var done = RetriedReads.names(client, path(DONE));
-              var votes = RetriedReads.children(client, path(VOTES));
-              return CompletableFuture.allOf(proposal, done, votes)
-                  .thenCompose(read -> readParts())
-                  .thenApply(
-                      parts ->
-                          state(parts, votes.join(), new HashSet<>(done.join()), proposal.join()));
-            });
+        .thenCompose(synced -> {
+          var proposal = RetriedReads.node(client, root);
+          var done = RetriedReads.names(client, path(DONE));
+          var votes = RetriedReads.children(client, path(VOTES));
+          return CompletableFuture.allOf(proposal, done, votes)
+              .thenCompose(read -> readParts())
+              .thenApply(
+                  parts -> state(parts, votes.join(), new HashSet<>(done.join()), proposal.join()));
+        });
   }
 
   /** The decision is read after the participants, because their deletion implies that it exists. */
   private CompletableFuture<Map<String, Node>> readParts() {
     return RetriedReads.nodes(client, root, List.of(PARTICIPANTS, COORDINATOR))
-        .thenCompose(
-            parts ->
-                RetriedReads.node(client, path(DECISION))
-                    .thenApply(
-                        decision -> {
-                          Map<String, Node> all = new HashMap<>(parts);
-                          decision.ifPresent(node -> all.put(DECISION, node));
-                          return all;
-                        }));
+        .thenCompose(parts ->
+            RetriedReads.node(client, path(DECISION))
+                .thenApply(decision -> {
+                  Map<String, Node> all = new HashMap<>(parts);
+                  decision.ifPresent(node -> all.put(DECISION, node));
+                  return all;
+                }));
   }
 
   private State state(
@@ -171,17 +166,15 @@ record Proposal(ConclaveClient client, String root) {
    */
   CompletableFuture<Optional<TwoPhaseCommit.Decision>> decide() {
     return state()
-        .thenCompose(
-            state ->
-                state.decision().isPresent()
-                    ? CompletableFuture.completedFuture(state.decision())
-                    : RecipeCalls.untilAnswered(client, () -> write(state))
-                        .thenCompose(
-                            exists ->
-                                exists
-                                    // If another decision was made meanwhile, it is found now.
-                                    ? decide()
-                                    : CompletableFuture.completedFuture(Optional.empty())));
+        .thenCompose(state ->
+            state.decision().isPresent()
+                ? CompletableFuture.completedFuture(state.decision())
+                : RecipeCalls.untilAnswered(client, () -> write(state))
+                    .thenCompose(exists ->
+                        exists
+                            // If another decision was made meanwhile, it is found now.
+                            ? decide()
+                            : CompletableFuture.completedFuture(Optional.empty())));
   }
 
   /** Writes the decision if there is none; returns whether the proposal exists. */
@@ -196,17 +189,16 @@ record Proposal(ConclaveClient client, String root) {
     return transaction
         .create(path(DECISION), text.getBytes(UTF_8), CreateMode.PERSISTENT)
         .commit()
-        .thenApply(
-            outcome -> {
-              if (outcome.was(Refusal.NO_NODE)) {
-                // If it had participants, its decision may exist by now.
-                return !state.participants().isEmpty();
-              }
-              if (!outcome.was(Refusal.NODE_EXISTS)) {
-                outcome.orThrow();
-              }
-              return true;
-            });
+        .thenApply(outcome -> {
+          if (outcome.was(Refusal.NO_NODE)) {
+            // If it had participants, its decision may exist by now.
+            return !state.participants().isEmpty();
+          }
+          if (!outcome.was(Refusal.NODE_EXISTS)) {
+            outcome.orThrow();
+          }
+          return true;
+        });
   }
 
   /** Writes a participant's vote, which never changes: a repeated attempt finds the first vote. */
@@ -227,26 +219,24 @@ record Proposal(ConclaveClient client, String root) {
     String child = Paths.child(path(parent), name);
     return RecipeCalls.untilAnswered(
             client, () -> client.create(child, text.getBytes(UTF_8), CreateMode.PERSISTENT))
-        .thenCompose(
-            outcome -> {
-              if (outcome.was(Refusal.NO_NODE)) {
-                return createAgain(parent);
-              }
-              outcome.orNullIf(Refusal.NODE_EXISTS);
-              return CompletableFuture.completedFuture(null);
-            });
+        .thenCompose(outcome -> {
+          if (outcome.was(Refusal.NO_NODE)) {
+            return createAgain(parent);
+          }
+          outcome.orNullIf(Refusal.NODE_EXISTS);
+          return CompletableFuture.completedFuture(null);
+        });
   }
 
   private CompletableFuture<Void> createAgain(String part) {
     return RecipeCalls.untilAnswered(
             client,
             () -> whileUnfinished().create(path(part), null, CreateMode.PERSISTENT).commit())
-        .thenAccept(
-            outcome -> {
-              if (!outcome.was(Refusal.NO_NODE) && !outcome.was(Refusal.NODE_EXISTS)) {
-                outcome.orThrow();
-              }
-            });
+        .thenAccept(outcome -> {
+          if (!outcome.was(Refusal.NO_NODE) && !outcome.was(Refusal.NODE_EXISTS)) {
+            outcome.orThrow();
+          }
+        });
   }
 
   private Transaction whileUnfinished() {
@@ -256,12 +246,11 @@ record Proposal(ConclaveClient client, String root) {
   /** Decides when the votes permit that, or at the deadline. For the coordinator. */
   CompletableFuture<TwoPhaseCommit.Decision> awaitVotes(long deadlineNanos) {
     return RecipeCalls.untilAnswered(client, () -> client.getChildrenAndWatch(path(VOTES)))
-        .thenCompose(
-            outcome -> {
-              List<CompletableFuture<WatchEvent>> changed =
-                  outcome.value().map(watched -> List.of(watched.event())).orElse(List.of());
-              return state().thenCompose(state -> decideOrWait(state, changed, deadlineNanos));
-            });
+        .thenCompose(outcome -> {
+          List<CompletableFuture<WatchEvent>> changed =
+              outcome.value().map(watched -> List.of(watched.event())).orElse(List.of());
+          return state().thenCompose(state -> decideOrWait(state, changed, deadlineNanos));
+        });
   }
 
   private CompletableFuture<TwoPhaseCommit.Decision> decideOrWait(
@@ -270,10 +259,9 @@ record Proposal(ConclaveClient client, String root) {
     if (state.canBeDecided() || state.participants().isEmpty() || leftNanos <= 0) {
       changed.forEach(event -> event.cancel(false));
       return decide()
-          .thenApply(
-              decision ->
-                  decision.orElseThrow(
-                      () -> new IllegalStateException(root + " was deleted before it was read")));
+          .thenApply(decision ->
+              decision.orElseThrow(
+                  () -> new IllegalStateException(root + " was deleted before it was read")));
     }
     // There is no watch while the znode of the votes is deleted.
     long waitNanos =
@@ -315,15 +303,14 @@ record Proposal(ConclaveClient client, String root) {
   CompletableFuture<Void> cleanUp() {
     return RetriedReads.gone(client, path(COORDINATOR))
         .thenCompose(gone -> state())
-        .thenCompose(
-            state ->
-                state.participants().isEmpty()
-                        || state.decision().isEmpty()
-                        || !state.done().containsAll(state.participants())
-                    ? CompletableFuture.<Void>completedFuture(null)
-                    // Refused when another participant has done it.
-                    : RecipeCalls.untilAnswered(client, () -> removal(state).commit())
-                        .thenAccept(outcome -> {}));
+        .thenCompose(state ->
+            state.participants().isEmpty()
+                    || state.decision().isEmpty()
+                    || !state.done().containsAll(state.participants())
+                ? CompletableFuture.<Void>completedFuture(null)
+                // Refused when another participant has done it.
+                : RecipeCalls.untilAnswered(client, () -> removal(state).commit())
+                    .thenAccept(outcome -> {}));
   }
 
   /**

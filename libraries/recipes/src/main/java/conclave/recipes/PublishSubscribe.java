@@ -125,15 +125,13 @@ public final class PublishSubscribe {
   /** Lets objects that publish only a few messages trim as often together as one object would. */
   private CompletableFuture<?> trimIfDue() {
     return RecipeCalls.untilAnswered(client, () -> client.exists(messages))
-        .thenCompose(
-            stat -> {
-              int count = stat.map(Stat::numChildren).orElse(0);
-              boolean isDue =
-                  count >= max
-                      || count > kept
-                          && client.runtime().random().nextInt(trimInterval(count)) == 0;
-              return isDue ? trim() : CompletableFuture.<Void>completedFuture(null);
-            })
+        .thenCompose(stat -> {
+          int count = stat.map(Stat::numChildren).orElse(0);
+          boolean isDue =
+              count >= max
+                  || count > kept && client.runtime().random().nextInt(trimInterval(count)) == 0;
+          return isDue ? trim() : CompletableFuture.<Void>completedFuture(null);
+        })
         // A publisher needs no permission to read.
         .exceptionally(failure -> null);
   }
@@ -147,13 +145,12 @@ public final class PublishSubscribe {
       return offer(data, call);
     }
     return trim()
-        .thenCompose(
-            trimmed -> {
-              String why = full;
-              return why == null
-                  ? offer(data, call)
-                  : CompletableFuture.failedFuture(new IllegalStateException(why));
-            });
+        .thenCompose(trimmed -> {
+          String why = full;
+          return why == null
+              ? offer(data, call)
+              : CompletableFuture.failedFuture(new IllegalStateException(why));
+        });
   }
 
   private CompletableFuture<Void> offer(byte[] data, CompletableFuture<?> call) {
@@ -218,12 +215,11 @@ public final class PublishSubscribe {
   public CompletableFuture<Void> close() {
     client
         .executor()
-        .execute(
-            () -> {
-              if (admitted != null) {
-                admitted.thenRun(offers::delayClose);
-              }
-            });
+        .execute(() -> {
+          if (admitted != null) {
+            admitted.thenRun(offers::delayClose);
+          }
+        });
     return journal.close();
   }
 
@@ -234,16 +230,15 @@ public final class PublishSubscribe {
             RecipeCalls.untilAnswered(client, () -> client.getChildren(messages)),
             (cursors, found) ->
                 found.value().ifPresentOrElse(all -> trim(cursors, all), () -> full = null))
-        .whenComplete(
-            (trimmed, failure) -> {
-              if (failure != null && Failure.of(client, failure) == Failure.REFUSED && !hasWarned) {
-                hasWarned = true;
-                LOG.warn(
-                    "Cannot delete old messages of {}, so the topic may grow without a limit: {}",
-                    messages,
-                    ConclaveException.causeOf(failure).getMessage());
-              }
-            });
+        .whenComplete((trimmed, failure) -> {
+          if (failure != null && Failure.of(client, failure) == Failure.REFUSED && !hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                "Cannot delete old messages of {}, so the topic may grow without a limit: {}",
+                messages,
+                ConclaveException.causeOf(failure).getMessage());
+          }
+        });
   }
 
   /** Returns the number of messages to publish before the next trim. */

@@ -54,11 +54,10 @@ final class QueueConsumer implements Registration {
     client.delayClose(finished);
     client
         .executor()
-        .execute(
-            () -> {
-              slots.forEach(slot -> slot.taking.cancel(false));
-              finishIfIdle();
-            });
+        .execute(() -> {
+          slots.forEach(slot -> slot.taking.cancel(false));
+          finishIfIdle();
+        });
   }
 
   @Override
@@ -99,14 +98,13 @@ final class QueueConsumer implements Registration {
         return;
       }
       taking = queue.take();
-      taking.whenComplete(
-          (delivery, failure) -> {
-            if (failure == null) {
-              handle(delivery);
-            } else if (!stopped && queue.isOpen()) {
-              retries.later(failure, this::take);
-            }
-          });
+      taking.whenComplete((delivery, failure) -> {
+        if (failure == null) {
+          handle(delivery);
+        } else if (!stopped && queue.isOpen()) {
+          retries.later(failure, this::take);
+        }
+      });
     }
 
     private void handle(Delivery delivery) {
@@ -116,20 +114,19 @@ final class QueueConsumer implements Registration {
         return;
       }
       UserCode.call(() -> handler.apply(delivery).thenApply(done -> done))
-          .whenComplete(
-              (result, failure) -> {
-                if (failure == null) {
-                  continueAfter(delivery.done(), Duration.ZERO);
-                } else {
-                  LOG.warn(
-                      "The handler failed; item {} returns to the end of {}",
-                      delivery.name(),
-                      queue.path(),
-                      failure);
-                  // The pause keeps an item that always fails from flooding the server.
-                  continueAfter(delivery.requeue(), RETRY_AFTER);
-                }
-              });
+          .whenComplete((result, failure) -> {
+            if (failure == null) {
+              continueAfter(delivery.done(), Duration.ZERO);
+            } else {
+              LOG.warn(
+                  "The handler failed; item {} returns to the end of {}",
+                  delivery.name(),
+                  queue.path(),
+                  failure);
+              // The pause keeps an item that always fails from flooding the server.
+              continueAfter(delivery.requeue(), RETRY_AFTER);
+            }
+          });
     }
 
     void abandon() {

@@ -69,23 +69,22 @@ public final class ReadWriteLock {
     CompletableFuture<Held> result = client.newFuture();
     client
         .executor()
-        .execute(
-            () -> {
-              // Uses the writer's own number, as Curator does, so that the reader precedes all
-              // waiting contenders.
-              String number = writer.znode().split(Kind.WRITE.mark(), 2)[1];
-              String name = Kind.READ.mark() + number;
-              CompletableFuture<Created> creation =
-                  RecipeCalls.createBelow(
-                      session,
-                      readers.path(),
-                      () -> readers.create(session, name, CreateMode.EPHEMERAL));
-              new ContenderNode(session, readers, true)
-                  .withToken(writer.token())
-                  .enter(creation)
-                  .granted()
-                  .whenComplete((reading, failure) -> downgraded(writer, reading, failure, result));
-            });
+        .execute(() -> {
+          // Uses the writer's own number, as Curator does, so that the reader precedes all
+          // waiting contenders.
+          String number = writer.znode().split(Kind.WRITE.mark(), 2)[1];
+          String name = Kind.READ.mark() + number;
+          CompletableFuture<Created> creation =
+              RecipeCalls.createBelow(
+                  session,
+                  readers.path(),
+                  () -> readers.create(session, name, CreateMode.EPHEMERAL));
+          new ContenderNode(session, readers, true)
+              .withToken(writer.token())
+              .enter(creation)
+              .granted()
+              .whenComplete((reading, failure) -> downgraded(writer, reading, failure, result));
+        });
     return result;
   }
 

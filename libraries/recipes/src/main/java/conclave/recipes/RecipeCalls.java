@@ -100,15 +100,14 @@ final class RecipeCalls {
     CompletableFuture<T> call = client.newFuture();
     write
         .apply(call)
-        .whenComplete(
-            (result, failure) -> {
-              if (failure == null) {
-                call.complete(result);
-              } else {
-                // Unlike in follow(), it keeps its wrapper: callers' handlers may rely on that.
-                call.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((result, failure) -> {
+          if (failure == null) {
+            call.complete(result);
+          } else {
+            // Unlike in follow(), it keeps its wrapper: callers' handlers may rely on that.
+            call.completeExceptionally(failure);
+          }
+        });
     return call;
   }
 
@@ -124,12 +123,11 @@ final class RecipeCalls {
     }
     CompletableFuture<Void> connected = new CompletableFuture<>();
     Registration session =
-        client.onSession(
-            event -> {
-              if (event.state().isConnected() || client.isEnded()) {
-                connected.complete(null);
-              }
-            });
+        client.onSession(event -> {
+          if (event.state().isConnected() || client.isEnded()) {
+            connected.complete(null);
+          }
+        });
     connected.whenComplete((done, failure) -> session.close());
     connected.thenRun(step);
     call.whenComplete((result, failure) -> connected.cancel(false));
@@ -172,20 +170,18 @@ final class RecipeCalls {
       CompletableFuture<T> answer,
       int number) {
     step.get()
-        .whenComplete(
-            (result, failure) -> {
-              if (failure == null) {
-                answer.complete(result);
-                return;
-              }
-              Throwable cause = ConclaveException.causeOf(failure);
-              if (answer.isDone() || !isPassing(cause)) {
-                answer.completeExceptionally(cause);
-              } else {
-                Backoff.pause(client, number)
-                    .thenRun(() -> attempt(client, step, answer, number + 1));
-              }
-            });
+        .whenComplete((result, failure) -> {
+          if (failure == null) {
+            answer.complete(result);
+            return;
+          }
+          Throwable cause = ConclaveException.causeOf(failure);
+          if (answer.isDone() || !isPassing(cause)) {
+            answer.completeExceptionally(cause);
+          } else {
+            Backoff.pause(client, number).thenRun(() -> attempt(client, step, answer, number + 1));
+          }
+        });
   }
 
   /**
@@ -211,15 +207,14 @@ final class RecipeCalls {
       int failures) {
     return create
         .get()
-        .thenCompose(
-            answer ->
-                isMissing.test(answer) && failures < Backoff.MOST_ATTEMPTS
-                    ? makeParent
-                        .get()
-                        .thenCompose(made -> Backoff.pause(client, failures))
-                        .thenCompose(
-                            paused -> below(client, create, isMissing, makeParent, failures + 1))
-                    : CompletableFuture.completedFuture(answer));
+        .thenCompose(answer ->
+            isMissing.test(answer) && failures < Backoff.MOST_ATTEMPTS
+                ? makeParent
+                    .get()
+                    .thenCompose(made -> Backoff.pause(client, failures))
+                    .thenCompose(
+                        paused -> below(client, create, isMissing, makeParent, failures + 1))
+                : CompletableFuture.completedFuture(answer));
   }
 
   /**
@@ -269,15 +264,14 @@ final class RecipeCalls {
       ConclaveClient session, String path, CompletableFuture<Void> gone, Retries retries) {
     session
         .deleteSurely(path)
-        .whenComplete(
-            (deleted, failure) -> {
-              if (failure == null || Failure.of(session, failure) != Failure.REFUSED) {
-                gone.complete(null);
-              } else {
-                gone.completeExceptionally(ConclaveException.causeOf(failure));
-                retries.later(failure, () -> remove(session, path, gone, retries));
-              }
-            });
+        .whenComplete((deleted, failure) -> {
+          if (failure == null || Failure.of(session, failure) != Failure.REFUSED) {
+            gone.complete(null);
+          } else {
+            gone.completeExceptionally(ConclaveException.causeOf(failure));
+            retries.later(failure, () -> remove(session, path, gone, retries));
+          }
+        });
   }
 
   /**
@@ -295,14 +289,13 @@ final class RecipeCalls {
   }
 
   static <T> void follow(CompletableFuture<T> leader, CompletableFuture<T> follower) {
-    leader.whenComplete(
-        (result, failure) -> {
-          if (failure == null) {
-            follower.complete(result);
-          } else {
-            follower.completeExceptionally(ConclaveException.causeOf(failure));
-          }
-        });
+    leader.whenComplete((result, failure) -> {
+      if (failure == null) {
+        follower.complete(result);
+      } else {
+        follower.completeExceptionally(ConclaveException.causeOf(failure));
+      }
+    });
   }
 
   /** For {@code close()}: blocks until the future is complete, except on the client's thread. */

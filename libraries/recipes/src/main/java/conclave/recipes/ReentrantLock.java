@@ -63,15 +63,14 @@ public final class ReentrantLock {
       owners.put(owner, its);
       waits = !its.acquiring.isDone() && its.waiting.add(result);
     }
-    result.whenComplete(
-        (held, failure) -> {
-          if (held == null) {
-            synchronized (owners) {
-              its.waiting.remove(result);
-            }
-            giveBack(owner, its);
-          }
-        });
+    result.whenComplete((held, failure) -> {
+      if (held == null) {
+        synchronized (owners) {
+          its.waiting.remove(result);
+        }
+        giveBack(owner, its);
+      }
+    });
     if (!waits) {
       share(owner, its, result);
     }
@@ -80,15 +79,14 @@ public final class ReentrantLock {
 
   private Ownership begin(Object owner) {
     Ownership its = new Ownership(lock.acquire());
-    its.acquiring.whenComplete(
-        (held, failure) -> {
-          List<CompletableFuture<Held>> calls;
-          synchronized (owners) {
-            calls = List.copyOf(its.waiting);
-            its.waiting.clear();
-          }
-          calls.forEach(call -> share(owner, its, call));
-        });
+    its.acquiring.whenComplete((held, failure) -> {
+      List<CompletableFuture<Held>> calls;
+      synchronized (owners) {
+        calls = List.copyOf(its.waiting);
+        its.waiting.clear();
+      }
+      calls.forEach(call -> share(owner, its, call));
+    });
     return its;
   }
 

@@ -161,18 +161,14 @@ public final class ReliableQueue {
     public CompletableFuture<Boolean> requeue() {
       String last = Paths.child(path, ItemCodec.PREFIX);
       byte[] data = ItemCodec.encode(all);
-      return once(
-          () ->
-              CopiedAcl.of(bound, Paths.child(path, name))
-                  .handle(
-                      (acl, failure) ->
-                          acl == null
-                              ? unlock().handle((gone, problem) -> false)
-                              : remove(
-                                  transaction ->
-                                      transaction.create(
-                                          last, data, CreateMode.PERSISTENT_SEQUENTIAL, acl)))
-                  .thenCompose(removed -> removed));
+      return once(() ->
+          CopiedAcl.of(bound, Paths.child(path, name))
+              .handle((acl, failure) ->
+                  acl == null
+                      ? unlock().handle((gone, problem) -> false)
+                      : remove(transaction ->
+                          transaction.create(last, data, CreateMode.PERSISTENT_SEQUENTIAL, acl)))
+              .thenCompose(removed -> removed));
     }
 
     private synchronized CompletableFuture<Boolean> once(Supplier<CompletableFuture<Boolean>> how) {
@@ -205,12 +201,11 @@ public final class ReliableQueue {
       isUnlocked = true;
       return bound
           .deleteSurely(lock(), token)
-          .whenComplete(
-              (gone, failure) -> {
-                if (failure != null && Failure.of(bound, failure) == Failure.REFUSED) {
-                  Claim.release(bound, lock(), token);
-                }
-              });
+          .whenComplete((gone, failure) -> {
+            if (failure != null && Failure.of(bound, failure) == Failure.REFUSED) {
+              Claim.release(bound, lock(), token);
+            }
+          });
     }
 
     /** Without a connection, the event of a deleted lock would come after the transaction. */
@@ -273,29 +268,26 @@ public final class ReliableQueue {
       // Another consumer may have locked the name since, before it noticed that the item is
       // deleted.
       return hasLock()
-          .thenCompose(
-              has -> {
-                if (!has) {
-                  // If the item exists, it wasn't the transaction that has deleted the lock.
-                  return RecipeCalls.untilAnswered(
-                          bound, () -> bound.exists(Paths.child(path, name)))
-                      .thenApply(Optional::isEmpty);
-                }
-                return outcome != null ? rolledBack(outcome) : remove(more, true);
-              })
+          .thenCompose(has -> {
+            if (!has) {
+              // If the item exists, it wasn't the transaction that has deleted the lock.
+              return RecipeCalls.untilAnswered(bound, () -> bound.exists(Paths.child(path, name)))
+                  .thenApply(Optional::isEmpty);
+            }
+            return outcome != null ? rolledBack(outcome) : remove(more, true);
+          })
           .exceptionally(this::falseIfEnded);
     }
 
     /** Returns the item. Fails, unless another client has deleted the item or its lock. */
     private CompletableFuture<Boolean> rolledBack(TransactionOutcome outcome) {
       return unlock()
-          .handle(
-              (gone, failure) -> {
-                if (!outcome.was(Refusal.NO_NODE)) {
-                  outcome.orThrow();
-                }
-                return false;
-              });
+          .handle((gone, failure) -> {
+            if (!outcome.was(Refusal.NO_NODE)) {
+              outcome.orThrow();
+            }
+            return false;
+          });
     }
   }
 
@@ -403,30 +395,28 @@ public final class ReliableQueue {
     attempts++;
     inWork.put(name, sessionId);
     Claim.make(bound, Paths.child(lockPath, name), mark)
-        .thenCompose(
-            token ->
-                token.isPresent()
-                    ? read(bound, sessionId, name, token.get())
-                    : CompletableFuture.completedFuture(Optional.<Delivery>empty()))
-        .whenComplete(
-            (delivery, failure) -> {
-              attempts--;
-              if (delivery == null) {
-                inWork.remove(name, sessionId);
-                failed(ConclaveException.causeOf(failure));
-              } else if (delivery.isEmpty()) {
-                // If another consumer has taken the item first, the event of its lock came before
-                // the refusal.
-                names.missed();
-                free(name, sessionId);
-              } else {
-                names.won();
-                failures = 0;
-                keepCounter();
-                handOut(delivery.get());
-                takeNext();
-              }
-            });
+        .thenCompose(token ->
+            token.isPresent()
+                ? read(bound, sessionId, name, token.get())
+                : CompletableFuture.completedFuture(Optional.<Delivery>empty()))
+        .whenComplete((delivery, failure) -> {
+          attempts--;
+          if (delivery == null) {
+            inWork.remove(name, sessionId);
+            failed(ConclaveException.causeOf(failure));
+          } else if (delivery.isEmpty()) {
+            // If another consumer has taken the item first, the event of its lock came before
+            // the refusal.
+            names.missed();
+            free(name, sessionId);
+          } else {
+            names.won();
+            failures = 0;
+            keepCounter();
+            handOut(delivery.get());
+            takeNext();
+          }
+        });
   }
 
   /** If a lock has created the queue's znode, its deletion would let the items' names repeat. */
@@ -441,28 +431,26 @@ public final class ReliableQueue {
       ConclaveClient bound, long sessionId, String name, long token) {
     CompletableFuture<Void> unlocked = Claim.deleted(bound, Paths.child(lockPath, name), token);
     return RetriedReads.node(bound, Paths.child(path, name))
-        .whenComplete(
-            (found, failure) -> {
-              if (failure != null) {
-                Claim.release(bound, Paths.child(lockPath, name), token);
-              }
-            })
-        .thenCompose(
-            found -> {
-              Node node = found.orElse(null);
-              List<byte[]> items = node == null ? null : ItemCodec.decode(node.data());
-              Delivery delivery =
-                  new Delivery(bound, sessionId, name, token, items == null ? List.of() : items);
-              if (items != null) {
-                unlocked.thenRun(delivery::lockIsDeleted);
-                return CompletableFuture.completedFuture(Optional.of(delivery));
-              }
-              if (node != null) {
-                LOG.warn("Ignoring {}: not an item of this queue", Paths.child(path, name));
-              }
-              names.remove(name);
-              return delivery.unlock().thenApply(gone -> Optional.<Delivery>empty());
-            });
+        .whenComplete((found, failure) -> {
+          if (failure != null) {
+            Claim.release(bound, Paths.child(lockPath, name), token);
+          }
+        })
+        .thenCompose(found -> {
+          Node node = found.orElse(null);
+          List<byte[]> items = node == null ? null : ItemCodec.decode(node.data());
+          Delivery delivery =
+              new Delivery(bound, sessionId, name, token, items == null ? List.of() : items);
+          if (items != null) {
+            unlocked.thenRun(delivery::lockIsDeleted);
+            return CompletableFuture.completedFuture(Optional.of(delivery));
+          }
+          if (node != null) {
+            LOG.warn("Ignoring {}: not an item of this queue", Paths.child(path, name));
+          }
+          names.remove(name);
+          return delivery.unlock().thenApply(gone -> Optional.<Delivery>empty());
+        });
   }
 
   private void failed(Throwable cause) {

@@ -50,11 +50,10 @@ final class RetriedReads {
                 },
                 result::completeExceptionally);
     Registration end = client.onEnd(result::completeExceptionally);
-    result.whenComplete(
-        (done, failure) -> {
-          watch.close();
-          end.close();
-        });
+    result.whenComplete((done, failure) -> {
+      watch.close();
+      end.close();
+    });
     return result;
   }
 
@@ -122,12 +121,11 @@ final class RetriedReads {
     Map<String, CompletableFuture<Optional<Node>>> reads = new LinkedHashMap<>();
     names.forEach(name -> reads.put(name, node(client, Paths.child(parent, name))));
     return CompletableFuture.allOf(reads.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all -> {
-              Map<String, Node> found = new LinkedHashMap<>();
-              reads.forEach((name, read) -> read.join().ifPresent(node -> found.put(name, node)));
-              return found;
-            });
+        .thenApply(all -> {
+          Map<String, Node> found = new LinkedHashMap<>();
+          reads.forEach((name, read) -> read.join().ifPresent(node -> found.put(name, node)));
+          return found;
+        });
   }
 
   static CompletableFuture<Map<String, Node>> children(ConclaveClient client, String parent) {
@@ -144,17 +142,15 @@ final class RetriedReads {
         ? CompletableFuture.completedFuture(List.of())
         // Pages are in the order of a hash. The first one continues the last.
         : page(client, path, client.runtime().newUuid().toString())
-            .thenCompose(
-                some ->
-                    some.size() == SAMPLE_SIZE
-                        ? CompletableFuture.completedFuture(some)
-                        : page(client, path, "")
-                            .thenApply(
-                                first ->
-                                    Stream.concat(some.stream(), first.stream())
-                                        .distinct()
-                                        .limit(SAMPLE_SIZE)
-                                        .toList()));
+            .thenCompose(some ->
+                some.size() == SAMPLE_SIZE
+                    ? CompletableFuture.completedFuture(some)
+                    : page(client, path, "")
+                        .thenApply(first ->
+                            Stream.concat(some.stream(), first.stream())
+                                .distinct()
+                                .limit(SAMPLE_SIZE)
+                                .toList()));
   }
 
   private static CompletableFuture<List<String>> page(

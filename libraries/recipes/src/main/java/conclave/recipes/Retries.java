@@ -55,12 +55,11 @@ final class Retries {
   void later(Runnable attempt) {
     int timer = ++latestTimer;
     Backoff.pause(client, ++failures)
-        .thenRun(
-            () -> {
-              if (timer == latestTimer) {
-                attempt.run();
-              }
-            });
+        .thenRun(() -> {
+          if (timer == latestTimer) {
+            attempt.run();
+          }
+        });
   }
 
   /** An attempt has succeeded: pauses are short again, and the next refusal is logged. */

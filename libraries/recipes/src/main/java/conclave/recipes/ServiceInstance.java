@@ -125,10 +125,9 @@ public record ServiceInstance(
   private static Map<String, String> metadataOf(@Nullable Object payload) {
     Map<String, String> metadata = new LinkedHashMap<>();
     if (payload instanceof Map<?, ?> map) {
-      map.forEach(
-          (key, value) ->
-              metadata.put(
-                  String.valueOf(key), value instanceof String text ? text : Json.line(value)));
+      map.forEach((key, value) ->
+          metadata.put(
+              String.valueOf(key), value instanceof String text ? text : Json.line(value)));
       metadata.remove(PAYLOAD_CLASS);
     } else if (payload != null) {
       metadata.put("payload", payload instanceof String text ? text : Json.line(payload));

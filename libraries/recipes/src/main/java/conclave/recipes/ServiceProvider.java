@@ -95,12 +95,11 @@ public final class ServiceProvider implements AutoCloseable {
     List<ServiceInstance> found = new ArrayList<>();
     cache
         .nodes()
-        .forEach(
-            (at, node) -> {
-              if (!at.equals(path)) {
-                read(at, node).filter(ServiceInstance::enabled).ifPresent(found::add);
-              }
-            });
+        .forEach((at, node) -> {
+          if (!at.equals(path)) {
+            read(at, node).filter(ServiceInstance::enabled).ifPresent(found::add);
+          }
+        });
     if (!found.equals(instances)) {
       instances = List.copyOf(found);
       downSinceNanos

@@ -132,16 +132,15 @@ final class SharedState<T> {
     busy = true;
     At<T> last = known;
     (last == null ? readAndChange(batch, 0) : change(batch, last, false, 0))
-        .whenComplete(
-            (done, failure) -> {
-              busy = false;
-              if (failure != null) {
-                known = null;
-                Throwable cause = ConclaveException.causeOf(failure);
-                batch.forEach(change -> change.future().completeExceptionally(cause));
-              }
-              nextWrite.run();
-            });
+        .whenComplete((done, failure) -> {
+          busy = false;
+          if (failure != null) {
+            known = null;
+            Throwable cause = ConclaveException.causeOf(failure);
+            batch.forEach(change -> change.future().completeExceptionally(cause));
+          }
+          nextWrite.run();
+        });
   }
 
   private CompletableFuture<Void> readAndChange(List<Change<T>> batch, int conflicts) {
@@ -185,23 +184,21 @@ final class SharedState<T> {
     return (last.version() == base.version()
             ? CompletableFuture.completedFuture(NOTHING)
             : write(base, last.value(), applied))
-        .thenCompose(
-            outcome -> {
-              if (outcome instanceof TransactionOutcome.RolledBack refused) {
-                return refused(applied, refused, conflicts + 1);
-              }
-              known = last;
-              for (int i = 0; i < applied.size(); i++) {
-                applied.get(i).future().complete(results.get(i));
-              }
-              return CompletableFuture.<Void>completedFuture(null);
-            })
-        .exceptionallyCompose(
-            failure ->
-                ConclaveException.causeOf(failure) instanceof CancellationException
-                        && applied.stream().anyMatch(change -> change.future().isDone())
-                    ? readAndChange(applied, conflicts)
-                    : CompletableFuture.failedFuture(failure));
+        .thenCompose(outcome -> {
+          if (outcome instanceof TransactionOutcome.RolledBack refused) {
+            return refused(applied, refused, conflicts + 1);
+          }
+          known = last;
+          for (int i = 0; i < applied.size(); i++) {
+            applied.get(i).future().complete(results.get(i));
+          }
+          return CompletableFuture.<Void>completedFuture(null);
+        })
+        .exceptionallyCompose(failure ->
+            ConclaveException.causeOf(failure) instanceof CancellationException
+                    && applied.stream().anyMatch(change -> change.future().isDone())
+                ? readAndChange(applied, conflicts)
+                : CompletableFuture.failedFuture(failure));
   }
 
   private static final TransactionOutcome NOTHING = new TransactionOutcome.Committed(List.of());

@@ -17,12 +17,11 @@ final class Started {
    *     isn't noticed
    */
   static <T> CompletableFuture<T> orClosed(CompletableFuture<T> future, Runnable close) {
-    future.whenComplete(
-        (started, failure) -> {
-          if (failure != null) {
-            close.run();
-          }
-        });
+    future.whenComplete((started, failure) -> {
+      if (failure != null) {
+        close.run();
+      }
+    });
     return future;
   }
 }

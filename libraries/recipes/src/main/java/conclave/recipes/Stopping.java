@@ -53,12 +53,11 @@ final class Stopping {
     Registration alarm = client.onSessionEndAtOnce(how -> hasLostWork.set(true));
     RecipeCalls.limit(client, inTime, within, false);
     released.whenComplete((done, failure) -> inTime.complete(failure == null && !client.isEnded()));
-    return inTime.handle(
-        (isInTime, failure) -> {
-          end.close();
-          alarm.close();
-          boolean hasWork = !released.isDone() && abandon.getAsBoolean();
-          return failure == null && isInTime && !hasLostWork.get() && !hasWork;
-        });
+    return inTime.handle((isInTime, failure) -> {
+      end.close();
+      alarm.close();
+      boolean hasWork = !released.isDone() && abandon.getAsBoolean();
+      return failure == null && isInTime && !hasLostWork.get() && !hasWork;
+    });
   }
 }

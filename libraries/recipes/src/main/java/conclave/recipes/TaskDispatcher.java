@@ -137,16 +137,15 @@ public final class TaskDispatcher implements Registration {
   public CompletableFuture<Void> leave() {
     client
         .executor()
-        .execute(
-            () -> {
-              closed = true;
-              if (tasks != null) {
-                tasks.close();
-              }
-              workers.close();
-              assignments.close();
-              dispatchers.close();
-            });
+        .execute(() -> {
+          closed = true;
+          if (tasks != null) {
+            tasks.close();
+          }
+          workers.close();
+          assignments.close();
+          dispatchers.close();
+        });
     return membership.leave();
   }
 
@@ -165,13 +164,12 @@ public final class TaskDispatcher implements Registration {
   private void lookSoon() {
     client
         .executor()
-        .execute(
-            () -> {
-              if (!lookingSoon && !closed) {
-                lookingSoon = true;
-                RecipeCalls.later(client, COALESCE_FOR, this::look, client.newFuture());
-              }
-            });
+        .execute(() -> {
+          if (!lookingSoon && !closed) {
+            lookingSoon = true;
+            RecipeCalls.later(client, COALESCE_FOR, this::look, client.newFuture());
+          }
+        });
   }
 
   /** Its cost depends on the workers' capacity, and not on the number of waiting tasks. */
@@ -219,13 +217,12 @@ public final class TaskDispatcher implements Registration {
     }
     unseenAssignments
         .values()
-        .removeIf(
-            ours -> {
-              Assignment shown = assigned.get(ours.task());
-              return shown == null
-                  ? !unfinished.contains(ours.task())
-                  : shown.version() >= ours.version();
-            });
+        .removeIf(ours -> {
+          Assignment shown = assigned.get(ours.task());
+          return shown == null
+              ? !unfinished.contains(ours.task())
+              : shown.version() >= ours.version();
+        });
     assigned.putAll(unseenAssignments);
     return assigned;
   }
@@ -234,15 +231,14 @@ public final class TaskDispatcher implements Registration {
     Map<Assignee, Capacity> capacities = new HashMap<>();
     workers
         .nodes()
-        .forEach(
-            (at, node) -> {
-              String text = RetriedReads.text(node);
-              if (node.stat().ephemeralOwner() != 0 && text.matches("\\d{1,10}")) {
-                Assignee worker = new Assignee(Paths.name(at), node.stat().ephemeralOwner());
-                int capacity = (int) Math.min(Integer.MAX_VALUE, Long.parseLong(text));
-                capacities.put(worker, new Capacity(worker, node.stat().version(), capacity));
-              }
-            });
+        .forEach((at, node) -> {
+          String text = RetriedReads.text(node);
+          if (node.stat().ephemeralOwner() != 0 && text.matches("\\d{1,10}")) {
+            Assignee worker = new Assignee(Paths.name(at), node.stat().ephemeralOwner());
+            int capacity = (int) Math.min(Integer.MAX_VALUE, Long.parseLong(text));
+            capacities.put(worker, new Capacity(worker, node.stat().version(), capacity));
+          }
+        });
     return capacities;
   }
 
@@ -254,14 +250,12 @@ public final class TaskDispatcher implements Registration {
             .max(
                 Comparator.<Capacity>comparingInt(capacity -> capacity.free)
                     .thenComparing(capacity -> capacity.of.worker()));
-    idlest.ifPresent(
-        capacity -> {
-          capacity.free--;
-          Assignment next = new Assignment(task, capacity.of, version);
-          follow(
-              next,
-              writes.assign(next, capacity.version).thenApply(TransactionOutcome::isCommitted));
-        });
+    idlest.ifPresent(capacity -> {
+      capacity.free--;
+      Assignment next = new Assignment(task, capacity.of, version);
+      follow(
+          next, writes.assign(next, capacity.version).thenApply(TransactionOutcome::isCommitted));
+    });
     return idlest.isPresent();
   }
 
@@ -270,49 +264,46 @@ public final class TaskDispatcher implements Registration {
         new Assignment(last.task(), last.to(), last.version() + 1),
         writes
             .deaths(last)
-            .thenCompose(
-                deaths -> {
-                  if (deaths < maxAttempts) {
-                    spared.add(last);
-                    lookSoon();
-                    return CompletableFuture.completedFuture(false);
-                  }
-                  String why = "its worker has died in each of " + deaths + " attempts";
-                  return writes
-                      .finish(last, new TaskResult.Failed(why))
-                      .thenApply(TransactionOutcome::isCommitted);
-                }));
+            .thenCompose(deaths -> {
+              if (deaths < maxAttempts) {
+                spared.add(last);
+                lookSoon();
+                return CompletableFuture.completedFuture(false);
+              }
+              String why = "its worker has died in each of " + deaths + " attempts";
+              return writes
+                  .finish(last, new TaskResult.Failed(why))
+                  .thenApply(TransactionOutcome::isCommitted);
+            }));
   }
 
   /** The cache never shows an assignment that is deleted before the cache has read it. */
   private void forgetIfDeleted(Assignment ours) {
     if (!closed && ours.equals(unseenAssignments.get(ours.task()))) {
       RetriedReads.node(client, work.at(TaskDistribution.ASSIGNMENTS, ours.task()))
-          .thenAccept(
-              found -> {
-                if (found.isEmpty() && unseenAssignments.remove(ours.task(), ours)) {
-                  lookSoon();
-                }
-              });
+          .thenAccept(found -> {
+            if (found.isEmpty() && unseenAssignments.remove(ours.task(), ours)) {
+              lookSoon();
+            }
+          });
     }
   }
 
   private void follow(Assignment ours, CompletableFuture<Boolean> written) {
     unseenAssignments.put(ours.task(), ours);
-    written.whenComplete(
-        (isCommitted, failure) -> {
-          if (failure == null && isCommitted) {
-            retries.succeeded();
-            RecipeCalls.later(client, SEEN_WITHIN, () -> forgetIfDeleted(ours), client.newFuture());
-            return;
-          }
-          unseenAssignments.remove(ours.task(), ours);
-          if (failure != null) {
-            retries.later(failure, this::lookSoon);
-          } else {
-            // The state differs from the cache, which will soon show it.
-            retries.later(this::lookSoon);
-          }
-        });
+    written.whenComplete((isCommitted, failure) -> {
+      if (failure == null && isCommitted) {
+        retries.succeeded();
+        RecipeCalls.later(client, SEEN_WITHIN, () -> forgetIfDeleted(ours), client.newFuture());
+        return;
+      }
+      unseenAssignments.remove(ours.task(), ours);
+      if (failure != null) {
+        retries.later(failure, this::lookSoon);
+      } else {
+        // The state differs from the cache, which will soon show it.
+        retries.later(this::lookSoon);
+      }
+    });
   }
 }

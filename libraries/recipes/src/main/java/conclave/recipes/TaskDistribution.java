@@ -95,21 +95,18 @@ public final class TaskDistribution {
             outcome -> outcome.was(Refusal.NO_NODE),
             this::ensureLayout)
         .thenApply(outcome -> Paths.name(outcome.orThrow().path()))
-        .exceptionallyCompose(
-            failure ->
-                switch (Failure.of(client, failure)) {
-                  case PASSING, SESSION_LOST ->
-                      find(mark)
-                          .thenCompose(
-                              found ->
-                                  found.isPresent()
-                                      ? CompletableFuture.completedFuture(found.get())
-                                      : Backoff.pause(client, attempt)
-                                          .thenCompose(
-                                              paused -> create(call, mark, payload, attempt + 1)));
-                  case REFUSED, CLIENT_ENDED ->
-                      CompletableFuture.failedFuture(ConclaveException.causeOf(failure));
-                });
+        .exceptionallyCompose(failure ->
+            switch (Failure.of(client, failure)) {
+              case PASSING, SESSION_LOST ->
+                  find(mark)
+                      .thenCompose(found ->
+                          found.isPresent()
+                              ? CompletableFuture.completedFuture(found.get())
+                              : Backoff.pause(client, attempt)
+                                  .thenCompose(paused -> create(call, mark, payload, attempt + 1)));
+              case REFUSED, CLIENT_ENDED ->
+                  CompletableFuture.failedFuture(ConclaveException.causeOf(failure));
+            });
   }
 
   private CompletableFuture<Outcome<Created>> send(
@@ -141,11 +138,10 @@ public final class TaskDistribution {
         synced
             .thenCompose(done -> RetriedReads.names(client, at(TASKS)))
             // Read after the tasks: otherwise a task that is finished meanwhile is in neither list.
-            .thenCompose(
-                tasks ->
-                    RetriedReads.names(client, at(RESULTS))
-                        .thenApply(
-                            results -> Stream.concat(tasks.stream(), results.stream()).toList()));
+            .thenCompose(tasks ->
+                RetriedReads.names(client, at(RESULTS))
+                    .thenApply(
+                        results -> Stream.concat(tasks.stream(), results.stream()).toList()));
     listing = new Listing(synced, names);
     names.whenComplete((all, failure) -> listing = null);
     return names;

@@ -94,14 +94,13 @@ public final class TaskWorker implements Registration {
     return Started.orClosed(
         work.ensureLayout()
             .thenCompose(made -> assignments.start())
-            .thenCompose(
-                loaded -> {
-                  assignments.onChange(change -> lookAt(change.path(), change.now()));
-                  session = client.onSession(this::sessionChanged);
-                  // Otherwise the dispatcher would count this worker as dead.
-                  closing = client.leaveOnClose(this::close);
-                  return membership.start();
-                })
+            .thenCompose(loaded -> {
+              assignments.onChange(change -> lookAt(change.path(), change.now()));
+              session = client.onSession(this::sessionChanged);
+              // Otherwise the dispatcher would count this worker as dead.
+              closing = client.leaveOnClose(this::close);
+              return membership.start();
+            })
             .thenApply(joined -> this),
         this::close);
   }
@@ -117,11 +116,10 @@ public final class TaskWorker implements Registration {
   public CompletableFuture<Void> leave() {
     client
         .executor()
-        .execute(
-            () -> {
-              takeNoMore();
-              cancelAll();
-            });
+        .execute(() -> {
+          takeNoMore();
+          cancelAll();
+        });
     return left.copy();
   }
 
@@ -185,15 +183,14 @@ public final class TaskWorker implements Registration {
     Assignee self = self();
     Assignments inSession = new Assignments(client.inThisSession(), work);
     return RetriedReads.children(inSession.client(), work.at(TaskDistribution.ASSIGNMENTS))
-        .thenCompose(
-            all ->
-                CompletableFuture.allOf(
-                    all.entrySet().stream()
-                        .map(each -> Assignment.of(each.getKey(), each.getValue()))
-                        .filter(each -> each.to().equals(self) && !except.contains(each.task()))
-                        .filter(handedBack::add)
-                        .map(inSession::handBack)
-                        .toArray(CompletableFuture<?>[]::new)));
+        .thenCompose(all ->
+            CompletableFuture.allOf(
+                all.entrySet().stream()
+                    .map(each -> Assignment.of(each.getKey(), each.getValue()))
+                    .filter(each -> each.to().equals(self) && !except.contains(each.task()))
+                    .filter(handedBack::add)
+                    .map(inSession::handBack)
+                    .toArray(CompletableFuture<?>[]::new)));
   }
 
   private Assignee self() {
@@ -263,18 +260,17 @@ public final class TaskWorker implements Registration {
       return;
     }
     RetriedReads.node(client, work.at(TaskDistribution.TASKS, job.task()))
-        .whenComplete(
-            (found, failure) -> {
-              if (found == null) {
-                retries.later(failure, () -> read(job, retries));
-              } else if (found.isPresent()) {
-                job.setPayload(RetriedReads.data(found.get()));
-                execute(job, retries);
-              } else {
-                // No result can be stored without the task, but this removes its assignment.
-                finish(job, new TaskResult.Failed("the task was deleted"), retries);
-              }
-            });
+        .whenComplete((found, failure) -> {
+          if (found == null) {
+            retries.later(failure, () -> read(job, retries));
+          } else if (found.isPresent()) {
+            job.setPayload(RetriedReads.data(found.get()));
+            execute(job, retries);
+          } else {
+            // No result can be stored without the task, but this removes its assignment.
+            finish(job, new TaskResult.Failed("the task was deleted"), retries);
+          }
+        });
   }
 
   private void execute(Job job, Retries retries) {
@@ -332,24 +328,23 @@ public final class TaskWorker implements Registration {
       return;
     }
     job.finish(result)
-        .whenComplete(
-            (hasEnded, failure) -> {
-              Runnable again = () -> finish(job, result, retries);
-              if (failure == null) {
-                if (hasEnded) {
-                  remove(job);
-                } else {
-                  retries.later(again);
-                }
-              } else if (ConclaveException.causeOf(failure) instanceof TooLargeException tooLarge) {
-                String why = "its result can't be stored: " + tooLarge.getMessage();
-                retries.later(() -> finish(job, new TaskResult.Failed(why), retries));
-              } else if (Failure.of(client, failure) == Failure.REFUSED) {
-                retries.later(failure, again);
-              } else {
-                // The session has ended, so the task goes to another worker.
-                remove(job);
-              }
-            });
+        .whenComplete((hasEnded, failure) -> {
+          Runnable again = () -> finish(job, result, retries);
+          if (failure == null) {
+            if (hasEnded) {
+              remove(job);
+            } else {
+              retries.later(again);
+            }
+          } else if (ConclaveException.causeOf(failure) instanceof TooLargeException tooLarge) {
+            String why = "its result can't be stored: " + tooLarge.getMessage();
+            retries.later(() -> finish(job, new TaskResult.Failed(why), retries));
+          } else if (Failure.of(client, failure) == Failure.REFUSED) {
+            retries.later(failure, again);
+          } else {
+            // The session has ended, so the task goes to another worker.
+            remove(job);
+          }
+        });
   }
 }

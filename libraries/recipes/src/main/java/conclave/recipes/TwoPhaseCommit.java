@@ -84,16 +84,14 @@ public final class TwoPhaseCommit {
     forgetOld();
     return mine.begin(proposal, new TreeSet<>(participants))
         .thenCompose(begun -> mine.awaitVotes(client.runtime().nanoTime() + within.toNanos()))
-        .thenCompose(
-            decision ->
-                RecipeCalls.untilAnswered(
-                        client, () -> client.deleteSurely(mine.path(Proposal.COORDINATOR)))
-                    .thenCompose(gone -> mine.cleanUp())
-                    .handle(
-                        (cleaned, failure) -> {
-                          mine.deleteWhenFinished();
-                          return decision;
-                        }))
+        .thenCompose(decision ->
+            RecipeCalls.untilAnswered(
+                    client, () -> client.deleteSurely(mine.path(Proposal.COORDINATOR)))
+                .thenCompose(gone -> mine.cleanUp())
+                .handle((cleaned, failure) -> {
+                  mine.deleteWhenFinished();
+                  return decision;
+                }))
         // Cancelling the future doesn't stop the deletion of the znodes.
         .copy();
   }
@@ -111,28 +109,22 @@ public final class TwoPhaseCommit {
   /** Decides all proposals without a coordinator and a decision, and returns the decisions. */
   public CompletableFuture<List<Decision>> recover() {
     return RetriedReads.names(client, path)
-        .thenCompose(
-            ids -> {
-              List<CompletableFuture<Optional<Decision>>> all =
-                  ids.stream().map(id -> decideIfAbandoned(proposal(id))).toList();
-              return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-                  .thenApply(
-                      done ->
-                          all.stream()
-                              .map(CompletableFuture::join)
-                              .flatMap(Optional::stream)
-                              .toList());
-            });
+        .thenCompose(ids -> {
+          List<CompletableFuture<Optional<Decision>>> all =
+              ids.stream().map(id -> decideIfAbandoned(proposal(id))).toList();
+          return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+              .thenApply(done ->
+                  all.stream().map(CompletableFuture::join).flatMap(Optional::stream).toList());
+        });
   }
 
   private static CompletableFuture<Optional<Decision>> decideIfAbandoned(Proposal proposal) {
     return proposal
         .state()
-        .thenCompose(
-            state ->
-                state.participants().isEmpty() || state.isLed() || state.decision().isPresent()
-                    ? CompletableFuture.completedFuture(Optional.<Decision>empty())
-                    : proposal.decide());
+        .thenCompose(state ->
+            state.participants().isEmpty() || state.isLed() || state.decision().isPresent()
+                ? CompletableFuture.completedFuture(Optional.<Decision>empty())
+                : proposal.decide());
   }
 
   private static void checkName(String name) {
@@ -147,20 +139,17 @@ public final class TwoPhaseCommit {
 
   private void forgetOld() {
     RetriedReads.sample(client, path)
-        .thenAccept(
-            ids ->
-                ids.forEach(
-                    id -> {
-                      String root = Paths.child(path, id);
-                      RetriedReads.children(client, root)
-                          .thenAccept(
-                              parts -> {
-                                Node decision = parts.get(Proposal.DECISION);
-                                if (parts.size() == 1 && decision != null && isOld(decision)) {
-                                  client.deleteTree(root);
-                                }
-                              });
-                    }));
+        .thenAccept(ids ->
+            ids.forEach(id -> {
+              String root = Paths.child(path, id);
+              RetriedReads.children(client, root)
+                  .thenAccept(parts -> {
+                    Node decision = parts.get(Proposal.DECISION);
+                    if (parts.size() == 1 && decision != null && isOld(decision)) {
+                      client.deleteTree(root);
+                    }
+                  });
+            }));
   }
 
   private boolean isOld(Node decision) {

@@ -27,14 +27,13 @@ final class Watching {
   /** Repeats a read until the server answers, then passes on the answer. */
   <T> void read(ConclaveClient client, Supplier<CompletableFuture<T>> read, Consumer<T> next) {
     RecipeCalls.untilAnswered(client, read)
-        .whenComplete(
-            (answer, failure) -> {
-              if (answer != null) {
-                next.accept(answer);
-              } else {
-                failed.accept(failure);
-              }
-            });
+        .whenComplete((answer, failure) -> {
+          if (answer != null) {
+            next.accept(answer);
+          } else {
+            failed.accept(failure);
+          }
+        });
   }
 
   /** Waits for the event of the last read, and no longer for that of an earlier one. */
@@ -47,18 +46,17 @@ final class Watching {
       return;
     }
     event = next;
-    next.whenComplete(
-        (fired, failure) -> {
-          if (event != next) {
-            return;
-          }
-          event = null;
-          if (fired != null) {
-            happened.accept(fired);
-          } else {
-            failed.accept(failure);
-          }
-        });
+    next.whenComplete((fired, failure) -> {
+      if (event != next) {
+        return;
+      }
+      event = null;
+      if (fired != null) {
+        happened.accept(fired);
+      } else {
+        failed.accept(failure);
+      }
+    });
   }
 
   boolean isWaiting() {

@@ -35,13 +35,12 @@ class ClockedClientTest {
       long session = client.sessionId();
       ConclaveClient bound = client.inThisSession();
       assertThat(bound.certainFor()).isPositive();
-      onRead.set(
-          () -> {
-            ahead.set(Duration.ofHours(1));
-            await()
-                .atMost(Duration.ofMinutes(1))
-                .until(() -> client.sessionId() != session && client.state().isConnected());
-          });
+      onRead.set(() -> {
+        ahead.set(Duration.ofHours(1));
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .until(() -> client.sessionId() != session && client.state().isConnected());
+      });
       assertThat(bound.certainFor()).isZero();
       assertThat(client.sessionId()).isNotEqualTo(session);
     }

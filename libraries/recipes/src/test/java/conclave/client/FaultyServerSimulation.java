@@ -152,11 +152,10 @@ public final class FaultyServerSimulation implements Machine {
   /** Sends a watch event. */
   public void notify(EventType type, String path) {
     Conversation current = Objects.requireNonNull(latest);
-    current.answer(
-        out -> {
-          new ReplyHeader(Xid.NOTIFICATION, -1, 0).write(out);
-          new WatcherEvent(type.code(), 3, path).write(out);
-        });
+    current.answer(out -> {
+      new ReplyHeader(Xid.NOTIFICATION, -1, 0).write(out);
+      new WatcherEvent(type.code(), 3, path).write(out);
+    });
   }
 
   /** The number of received requests of each kind, including handshakes but not heartbeats. */
@@ -234,10 +233,8 @@ public final class FaultyServerSimulation implements Machine {
           return;
         }
         long session = hello.sessionId() == 0 ? ++zxid : hello.sessionId();
-        answer(
-            out ->
-                new ConnectResponse(0, SESSION_TIMEOUT_MS, session, new byte[16], false)
-                    .write(out));
+        answer(out ->
+            new ConnectResponse(0, SESSION_TIMEOUT_MS, session, new byte[16], false).write(out));
         return;
       }
       int xid = frame.readInt();
@@ -286,13 +283,12 @@ public final class FaultyServerSimulation implements Machine {
 
     private void reply(int xid, ErrorCode code, Reply body) {
       long at = ++zxid;
-      answer(
-          out -> {
-            new ReplyHeader(xid, at, code.code()).write(out);
-            if (code == ErrorCode.OK) {
-              body.write(out);
-            }
-          });
+      answer(out -> {
+        new ReplyHeader(xid, at, code.code()).write(out);
+        if (code == ErrorCode.OK) {
+          body.write(out);
+        }
+      });
     }
 
     private void answer(Consumer<JuteWriter> body) {

@@ -72,26 +72,24 @@ final class MachineChannel extends AbstractChannel {
 
     @Override
     public void connected() {
-      loop.enter(
-          () -> {
-            timer.cancel(false);
-            active = true;
-            boolean wanted = connecting.trySuccess();
-            pipeline().fireChannelActive();
-            if (!wanted) {
-              unsafe().close(voidPromise());
-            }
-          });
+      loop.enter(() -> {
+        timer.cancel(false);
+        active = true;
+        boolean wanted = connecting.trySuccess();
+        pipeline().fireChannelActive();
+        if (!wanted) {
+          unsafe().close(voidPromise());
+        }
+      });
     }
 
     @Override
     public void refused() {
-      loop.enter(
-          () -> {
-            timer.cancel(false);
-            connecting.tryFailure(new ConnectException("connection refused"));
-            unsafe().close(voidPromise());
-          });
+      loop.enter(() -> {
+        timer.cancel(false);
+        connecting.tryFailure(new ConnectException("connection refused"));
+        unsafe().close(voidPromise());
+      });
     }
 
     @Override
@@ -99,11 +97,10 @@ final class MachineChannel extends AbstractChannel {
       if (!passesData()) {
         return;
       }
-      loop.enter(
-          () -> {
-            pipeline().fireChannelRead(Unpooled.wrappedBuffer(bytes));
-            pipeline().fireChannelReadComplete();
-          });
+      loop.enter(() -> {
+        pipeline().fireChannelRead(Unpooled.wrappedBuffer(bytes));
+        pipeline().fireChannelReadComplete();
+      });
     }
 
     @Override

@@ -120,18 +120,17 @@ final class MachineLoop extends AbstractScheduledEventExecutor implements EventL
     if (blocks > 0) {
       return;
     }
-    enter(
-        () -> {
-          fetchFromScheduledTaskQueue(tasks);
-          int most = 1 + machine.random().nextInt(MOST_AT_ONCE);
-          for (int i = 0; i < most && !tasks.isEmpty(); i++) {
-            safeExecute(tasks.remove());
-          }
-          if (closed && tasks.isEmpty()) {
-            cancelScheduledTasks();
-            terminated.trySuccess(null);
-          }
-        });
+    enter(() -> {
+      fetchFromScheduledTaskQueue(tasks);
+      int most = 1 + machine.random().nextInt(MOST_AT_ONCE);
+      for (int i = 0; i < most && !tasks.isEmpty(); i++) {
+        safeExecute(tasks.remove());
+      }
+      if (closed && tasks.isEmpty()) {
+        cancelScheduledTasks();
+        terminated.trySuccess(null);
+      }
+    });
   }
 
   @Override

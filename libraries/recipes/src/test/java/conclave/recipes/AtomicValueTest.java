@@ -49,14 +49,12 @@ class AtomicValueTest extends CutTest {
   @Test
   void exceptionInTheUpdateFunctionFailsTheFuture() {
     AtomicValue<String> value = AtomicValue.ofString(client, path + "/value", "x");
-    assertThatThrownBy(
-            () ->
-                value
-                    .update(
-                        now -> {
-                          throw new IllegalStateException("mistake");
-                        })
-                    .join())
+    assertThatThrownBy(() ->
+            value
+                .update(now -> {
+                  throw new IllegalStateException("mistake");
+                })
+                .join())
         .hasMessageContaining("mistake");
     assertThat(value.set("y").join().value()).isEqualTo("y");
   }

@@ -111,14 +111,13 @@ final class BarrierRoundsWorkload extends SimulatedWorkload {
     }
 
     private <T> void then(CompletableFuture<T> call, Consumer<T> next) {
-      call.whenComplete(
-          (result, failure) -> {
-            if (failure == null) {
-              guarded(machine, () -> next.accept(result));
-            } else if (!client.isEnded()) {
-              failed(machine, "entering and leaving don't fail", failure);
-            }
-          });
+      call.whenComplete((result, failure) -> {
+        if (failure == null) {
+          guarded(machine, () -> next.accept(result));
+        } else if (!client.isEnded()) {
+          failed(machine, "entering and leaving don't fail", failure);
+        }
+      });
     }
   }
 

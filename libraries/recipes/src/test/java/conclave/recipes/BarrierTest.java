@@ -48,12 +48,11 @@ class BarrierTest extends RecipeTest {
     Relay relay = relay();
     ConclaveClient cutOff = clientBehind(relay);
     CompletableFuture<Void> lost = new CompletableFuture<>();
-    cutOff.onSession(
-        event -> {
-          if (event.state() == SessionState.LOST) {
-            lost.complete(null);
-          }
-        });
+    cutOff.onSession(event -> {
+      if (event.state() == SessionState.LOST) {
+        lost.complete(null);
+      }
+    });
     CompletableFuture<Void> waiting = new Barrier(cutOff, path).awaitRemoval();
     CompletableFuture<Void> cancelled = new Barrier(client(), path).awaitRemoval();
     awaitWatches(2);
@@ -266,20 +265,18 @@ class BarrierTest extends RecipeTest {
       awaitChildren(2);
       CompletableFuture<Void> paused = new CompletableFuture<>();
       // Otherwise the fast member could end the round before the slow one has seen it.
-      fastNetwork.beforeEach(
-          op -> {
-            if (op == OpCode.MULTI) {
-              paused.join();
-            }
-          });
-      network.beforeEach(
-          op -> {
-            boolean deletes = op == OpCode.DELETE || op == OpCode.MULTI;
-            if (deletes && children().size() < 2 && paused.complete(null)) {
-              left.join();
-              CompletableFuture.allOf(fast.enter(), next.enter()).join();
-            }
-          });
+      fastNetwork.beforeEach(op -> {
+        if (op == OpCode.MULTI) {
+          paused.join();
+        }
+      });
+      network.beforeEach(op -> {
+        boolean deletes = op == OpCode.DELETE || op == OpCode.MULTI;
+        if (deletes && children().size() < 2 && paused.complete(null)) {
+          left.join();
+          CompletableFuture.allOf(fast.enter(), next.enter()).join();
+        }
+      });
       soon(slow.leave());
       assertThat(paused).isDone();
       assertThat(children()).hasSize(3).contains("ready");

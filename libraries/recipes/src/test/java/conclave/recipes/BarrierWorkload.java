@@ -55,35 +55,33 @@ final class BarrierWorkload extends SimulatedWorkload {
     }
     barrier
         .raise()
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                gate.up = true;
-                machine.log(() -> "has raised gate " + number);
-                later(machine, 2_000, () -> remove(machine, client, gate, barrier));
-              } else if (!client.isEnded()) {
-                failed(machine, "raising a barrier doesn't fail", failure);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            gate.up = true;
+            machine.log(() -> "has raised gate " + number);
+            later(machine, 2_000, () -> remove(machine, client, gate, barrier));
+          } else if (!client.isEnded()) {
+            failed(machine, "raising a barrier doesn't fail", failure);
+          }
+        });
   }
 
   private void remove(ClientMachine machine, ConclaveClient client, Gate gate, Barrier barrier) {
     gate.removing = true;
     barrier
         .remove()
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                machine.log(() -> "has removed gate " + (gates.size() - 1));
-                if (isHealed()) {
-                  user(machine).doneAfterFaults++;
-                }
-                gates.add(new Gate());
-                later(machine, 300, () -> keep(machine, client));
-              } else if (!client.isEnded()) {
-                failed(machine, "removing a barrier doesn't fail", failure);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            machine.log(() -> "has removed gate " + (gates.size() - 1));
+            if (isHealed()) {
+              user(machine).doneAfterFaults++;
+            }
+            gates.add(new Gate());
+            later(machine, 300, () -> keep(machine, client));
+          } else if (!client.isEnded()) {
+            failed(machine, "removing a barrier doesn't fail", failure);
+          }
+        });
   }
 
   private void approach(ClientMachine machine, ConclaveClient client) {
@@ -95,25 +93,24 @@ final class BarrierWorkload extends SimulatedWorkload {
     boolean wasUp = gate.up && !gate.removing;
     recipe
         .pass(client, PATH + number)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                machine.log(() -> "passes gate " + number);
-                passed++;
-                if (wasUp) {
-                  waited++;
-                  if (!gate.removing) {
-                    machine.fail("no process passes a raised barrier", machine + " gate=" + number);
-                  }
-                  if (isHealed()) {
-                    user(machine).doneAfterFaults++;
-                  }
-                }
-                later(machine, 500, () -> approach(machine, client));
-              } else if (!client.isEnded()) {
-                failed(machine, "waiting at a barrier doesn't fail", failure);
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            machine.log(() -> "passes gate " + number);
+            passed++;
+            if (wasUp) {
+              waited++;
+              if (!gate.removing) {
+                machine.fail("no process passes a raised barrier", machine + " gate=" + number);
               }
-            });
+              if (isHealed()) {
+                user(machine).doneAfterFaults++;
+              }
+            }
+            later(machine, 500, () -> approach(machine, client));
+          } else if (!client.isEnded()) {
+            failed(machine, "waiting at a barrier doesn't fail", failure);
+          }
+        });
   }
 
   @Override

@@ -97,11 +97,10 @@ class BlockedHolderTest extends RecipeTest {
             });
     client
         .executor()
-        .execute(
-            () -> {
-              selector.start();
-              client.schedule(unblock::join, Duration.ZERO);
-            });
+        .execute(() -> {
+          selector.start();
+          client.schedule(unblock::join, Duration.ZERO);
+        });
     awaitChildren(1);
     relay.refuse();
     awaitChildren(0);
@@ -150,11 +149,10 @@ class BlockedHolderTest extends RecipeTest {
     WorkLog.Begun one = blocked.next();
     client
         .executor()
-        .execute(
-            () -> {
-              one.finish();
-              client.schedule(unblock::join, Duration.ZERO);
-            });
+        .execute(() -> {
+          one.finish();
+          client.schedule(unblock::join, Duration.ZERO);
+        });
     Await.until(
         "the position", () -> direct.getData(path + "/subscribers/books").stat().version() > 0);
     WorkLog successor = new WorkLog();

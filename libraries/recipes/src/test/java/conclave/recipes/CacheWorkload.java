@@ -47,17 +47,16 @@ final class CacheWorkload extends SimulatedWorkload {
   private void watch(ClientMachine machine, ConclaveClient client) {
     client
         .existsAndWatch(WATCHED)
-        .whenComplete(
-            (found, failure) -> {
-              if (found == null) {
-                if (!client.isEnded()) {
-                  later(machine, 500, () -> watch(machine, client));
-                }
-                return;
-              }
-              watched.put(machine.number(), found.value().map(stat -> stat.mzxid()).orElse(0L));
-              found.event().whenComplete((event, lost) -> watch(machine, client));
-            });
+        .whenComplete((found, failure) -> {
+          if (found == null) {
+            if (!client.isEnded()) {
+              later(machine, 500, () -> watch(machine, client));
+            }
+            return;
+          }
+          watched.put(machine.number(), found.value().map(stat -> stat.mzxid()).orElse(0L));
+          found.event().whenComplete((event, lost) -> watch(machine, client));
+        });
   }
 
   private void change(ClientMachine machine, ConclaveClient client) {
@@ -75,13 +74,12 @@ final class CacheWorkload extends SimulatedWorkload {
                   .ensurePath(Paths.parent(path))
                   .thenCompose(made -> client.create(path, null, CreateMode.PERSISTENT));
         };
-    changing.whenComplete(
-        (done, failure) -> {
-          if (failure == null && isHealed()) {
-            user(machine).doneAfterFaults++;
-          }
-          later(machine, 1_000, () -> change(machine, client));
-        });
+    changing.whenComplete((done, failure) -> {
+      if (failure == null && isHealed()) {
+        user(machine).doneAfterFaults++;
+      }
+      later(machine, 1_000, () -> change(machine, client));
+    });
   }
 
   @Override
@@ -120,32 +118,29 @@ final class CacheWorkload extends SimulatedWorkload {
         .within(Duration.ofSeconds(10))
         .sync(PATH)
         .thenCompose(synced -> collect(reader, PATH, found))
-        .whenComplete(
-            (all, failure) -> {
-              reading = false;
-              serverState = failure == null ? found : null;
-            });
+        .whenComplete((all, failure) -> {
+          reading = false;
+          serverState = failure == null ? found : null;
+        });
   }
 
   private static CompletableFuture<Void> collect(
       ConclaveClient reader, String path, Map<String, Long> into) {
     return reader
         .getData(path)
-        .thenCompose(
-            node -> {
-              if (!node.isDone()) {
-                return CompletableFuture.completedFuture(null);
-              }
-              into.put(path, node.orThrow().stat().mzxid());
-              return reader
-                  .getChildren(path)
-                  .thenCompose(
-                      children ->
-                          CompletableFuture.allOf(
-                              children.orThrow().names().stream()
-                                  .map(name -> collect(reader, Paths.child(path, name), into))
-                                  .toArray(CompletableFuture<?>[]::new)));
-            });
+        .thenCompose(node -> {
+          if (!node.isDone()) {
+            return CompletableFuture.completedFuture(null);
+          }
+          into.put(path, node.orThrow().stat().mzxid());
+          return reader
+              .getChildren(path)
+              .thenCompose(children ->
+                  CompletableFuture.allOf(
+                      children.orThrow().names().stream()
+                          .map(name -> collect(reader, Paths.child(path, name), into))
+                          .toArray(CompletableFuture<?>[]::new)));
+        });
   }
 
   private String wrong(Map<String, Long> all) {

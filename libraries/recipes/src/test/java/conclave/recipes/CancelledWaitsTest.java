@@ -116,13 +116,12 @@ class CancelledWaitsTest extends RecipeTest {
     }
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () -> {
-              soon(client.sync("/"));
-              System.gc();
-              assertThat(cancelled.stream().filter(each -> each.get() != null).count())
-                  .isLessThanOrEqualTo(MOST_KEPT);
-            });
+        .untilAsserted(() -> {
+          soon(client.sync("/"));
+          System.gc();
+          assertThat(cancelled.stream().filter(each -> each.get() != null).count())
+              .isLessThanOrEqualTo(MOST_KEPT);
+        });
     Reference.reachabilityFence(call);
   }
 }

@@ -40,10 +40,9 @@ class ClientCutsTest extends CutTest {
           direct.create(at + "/c", null, CreateMode.PERSISTENT);
           await()
               .atMost(Duration.ofMinutes(1))
-              .until(
-                  () ->
-                      cache.nodes().keySet().equals(java.util.Set.of(at, at + "/a", at + "/c"))
-                          && text(cache.get(at + "/a").orElseThrow().data()).equals("new"));
+              .until(() ->
+                  cache.nodes().keySet().equals(java.util.Set.of(at, at + "/a", at + "/c"))
+                      && text(cache.get(at + "/a").orElseThrow().data()).equals("new"));
         });
   }
 

@@ -183,16 +183,15 @@ class ConfigurationTest extends CutTest {
       Configuration config = new Configuration(fragile, path, "fragile");
       Revision before = RecipeTest.soon(config.set(THREADS, 1));
       AtomicInteger sent = new AtomicInteger();
-      relay.beforeEach(
-          op -> {
-            if (op == OpCode.MULTI || sent.get() > 0) {
-              // The request after the lost transaction.
-              for (int i = 0; sent.get() == 1 && i < 150; i++) {
-                other.set(THREADS, 100 + i).join();
-              }
-              sent.incrementAndGet();
-            }
-          });
+      relay.beforeEach(op -> {
+        if (op == OpCode.MULTI || sent.get() > 0) {
+          // The request after the lost transaction.
+          for (int i = 0; sent.get() == 1 && i < 150; i++) {
+            other.set(THREADS, 100 + i).join();
+          }
+          sent.incrementAndGet();
+        }
+      });
       relay.cutAtNext(OpCode.MULTI, where, false);
       Revision made = RecipeTest.soon(config.set(THREADS, 2));
       assertThat(made.text()).isEqualTo("2");

@@ -71,17 +71,16 @@ final class ConfigurationWorkload extends SimulatedWorkload {
     } else {
       changing = recipe.set(client, config, value).thenApply(Optional::of);
     }
-    changing.whenComplete(
-        (revision, failure) ->
-            guarded(
-                machine,
-                () -> {
-                  if (failure == null) {
-                    changed(machine, value, revision);
-                  } else if (!client.isEnded()) {
-                    failed(machine, "changes don't fail", failure);
-                  }
-                }));
+    changing.whenComplete((revision, failure) ->
+        guarded(
+            machine,
+            () -> {
+              if (failure == null) {
+                changed(machine, value, revision);
+              } else if (!client.isEnded()) {
+                failed(machine, "changes don't fail", failure);
+              }
+            }));
     later(machine, 2_500, () -> change(machine, client, config));
   }
 
@@ -134,11 +133,10 @@ final class ConfigurationWorkload extends SimulatedWorkload {
     reader
         .sync(PATH)
         .thenCompose(synced -> configuration(reader).history(SETTING))
-        .whenComplete(
-            (all, failure) -> {
-              reading = false;
-              history = all;
-            });
+        .whenComplete((all, failure) -> {
+          reading = false;
+          history = all;
+        });
   }
 
   private String wrong(List<Revision> all) {

@@ -102,11 +102,10 @@ final class CounterWorkload extends SimulatedWorkload {
         reader
             .sync(PATH)
             .thenCompose(synced -> new Counter(reader, PATH).get())
-            .whenComplete(
-                (value, failure) -> {
-                  reading = false;
-                  last = value;
-                });
+            .whenComplete((value, failure) -> {
+              reading = false;
+              last = value;
+            });
       }
       return "the counter was not read";
     }

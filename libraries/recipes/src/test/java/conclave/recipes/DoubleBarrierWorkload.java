@@ -107,14 +107,13 @@ final class DoubleBarrierWorkload extends SimulatedWorkload {
   private static CompletableFuture<Boolean> within(
       ConclaveClient client, CompletableFuture<Void> entering, Duration patience) {
     CompletableFuture<Boolean> entered = new CompletableFuture<>();
-    entering.whenComplete(
-        (done, failure) -> {
-          if (failure == null || entering.isCancelled()) {
-            entered.complete(failure == null);
-          } else {
-            entered.completeExceptionally(failure);
-          }
-        });
+    entering.whenComplete((done, failure) -> {
+      if (failure == null || entering.isCancelled()) {
+        entered.complete(failure == null);
+      } else {
+        entered.completeExceptionally(failure);
+      }
+    });
     client.schedule(() -> entering.cancel(false), patience);
     return entered;
   }
@@ -127,22 +126,21 @@ final class DoubleBarrierWorkload extends SimulatedWorkload {
     Duration patience = Duration.ofMillis(1_000 + machine.random().nextInt(4_000));
     CompletableFuture<Void> entering = member.enter();
     within(client, entering, patience)
-        .whenComplete(
-            (entered, failure) ->
-                guarded(
-                    machine,
-                    () -> {
-                      if (failure != null) {
-                        if (!client.isEnded()) {
-                          failed(machine, "entering doesn't fail", failure);
-                        }
-                      } else if (entered) {
-                        entered(machine, own, member);
-                      } else {
-                        own.leaving = ++now;
-                        meetLater(machine, client, newestRound + 1);
-                      }
-                    }));
+        .whenComplete((entered, failure) ->
+            guarded(
+                machine,
+                () -> {
+                  if (failure != null) {
+                    if (!client.isEnded()) {
+                      failed(machine, "entering doesn't fail", failure);
+                    }
+                  } else if (entered) {
+                    entered(machine, own, member);
+                  } else {
+                    own.leaving = ++now;
+                    meetLater(machine, client, newestRound + 1);
+                  }
+                }));
   }
 
   private void entered(ClientMachine machine, Attempt own, Member member) {
@@ -169,17 +167,16 @@ final class DoubleBarrierWorkload extends SimulatedWorkload {
     machine.log(() -> "leaves round " + own.round);
     member
         .leave()
-        .whenComplete(
-            (left, failure) ->
-                guarded(
-                    machine,
-                    () -> {
-                      if (failure == null) {
-                        left(machine, own);
-                      } else if (!own.client.isEnded()) {
-                        failed(machine, "leaving doesn't fail", failure);
-                      }
-                    }));
+        .whenComplete((left, failure) ->
+            guarded(
+                machine,
+                () -> {
+                  if (failure == null) {
+                    left(machine, own);
+                  } else if (!own.client.isEnded()) {
+                    failed(machine, "leaving doesn't fail", failure);
+                  }
+                }));
   }
 
   private void left(ClientMachine machine, Attempt own) {

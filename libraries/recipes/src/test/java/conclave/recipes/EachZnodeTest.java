@@ -42,53 +42,50 @@ class EachZnodeTest extends RecipeTest {
   @ParameterizedTest
   @EnumSource
   void workContinuesAfterADeletion(WorkRecipe recipe) throws Exception {
-    forEachZnode(
-        (root, disturbance) -> {
-          WorkLog log = new WorkLog();
-          ConclaveClient client = client();
-          Registration running = recipe.start(client, root + "/x", log);
-          recipe.add(direct.async(), root + "/x", "one");
-          WorkLog.Begun one = log.next();
-          String znode = disturbance.choose();
-          if (znode != null) {
-            soon(direct.async().deleteTree(znode));
-            settle(client);
-          }
-          one.finish();
-          recipe.add(direct.async(), root + "/x", "two");
-          finishAndStop(log, running);
-          client.close();
-        });
+    forEachZnode((root, disturbance) -> {
+      WorkLog log = new WorkLog();
+      ConclaveClient client = client();
+      Registration running = recipe.start(client, root + "/x", log);
+      recipe.add(direct.async(), root + "/x", "one");
+      WorkLog.Begun one = log.next();
+      String znode = disturbance.choose();
+      if (znode != null) {
+        soon(direct.async().deleteTree(znode));
+        settle(client);
+      }
+      one.finish();
+      recipe.add(direct.async(), root + "/x", "two");
+      finishAndStop(log, running);
+      client.close();
+    });
   }
 
   @ParameterizedTest
   @EnumSource
   void workContinuesAfterARefusal(WorkRecipe recipe) throws Exception {
     soon(direct.async().addAuth("digest", "operator:secret".getBytes(UTF_8)));
-    forEachZnode(
-        (root, disturbance) -> {
-          WorkLog log = new WorkLog();
-          ConclaveClient client = client();
-          Registration running = recipe.start(client, root + "/x", log);
-          recipe.add(direct.async(), root + "/x", "one");
-          WorkLog.Begun one = log.next();
-          String znode = disturbance.choose();
-          setAcl(
-              znode, List.of(new Acl(Acl.ALL, new Id("auth", "")), new Acl(Acl.READ, Id.ANYONE)));
-          one.finish();
-          recipe.add(direct.async(), root + "/x", "two");
-          settle(client);
-          settle(client);
-          setAcl(znode, Acl.OPEN);
-          finishAndStop(log, running);
-          if (recipe == WorkRecipe.TASK_WORKER) {
-            TaskDistribution tasks = new TaskDistribution(client, root + "/x");
-            assertThat(soon(tasks.finished()))
-                .hasSize(2)
-                .allMatch(name -> tasks.task(name).result().join() instanceof TaskResult.Done);
-          }
-          client.close();
-        });
+    forEachZnode((root, disturbance) -> {
+      WorkLog log = new WorkLog();
+      ConclaveClient client = client();
+      Registration running = recipe.start(client, root + "/x", log);
+      recipe.add(direct.async(), root + "/x", "one");
+      WorkLog.Begun one = log.next();
+      String znode = disturbance.choose();
+      setAcl(znode, List.of(new Acl(Acl.ALL, new Id("auth", "")), new Acl(Acl.READ, Id.ANYONE)));
+      one.finish();
+      recipe.add(direct.async(), root + "/x", "two");
+      settle(client);
+      settle(client);
+      setAcl(znode, Acl.OPEN);
+      finishAndStop(log, running);
+      if (recipe == WorkRecipe.TASK_WORKER) {
+        TaskDistribution tasks = new TaskDistribution(client, root + "/x");
+        assertThat(soon(tasks.finished()))
+            .hasSize(2)
+            .allMatch(name -> tasks.task(name).result().join() instanceof TaskResult.Done);
+      }
+      client.close();
+    });
   }
 
   private void setAcl(String znode, List<Acl> acl) throws Exception {
@@ -113,19 +110,18 @@ class EachZnodeTest extends RecipeTest {
   @MethodSource("rounds")
   void roundsContinueAfterADeletion(String name) throws Exception {
     RecipeFamily.Rounds rounds = RecipeFamily.all(RecipeFamily::rounds).get(name);
-    forEachZnode(
-        (root, disturbance) -> {
-          try (ConclaveClient client = client()) {
-            RecipeFamily.Rounds.Round round = rounds.opener().open(client, root + "/x");
-            round.run();
-            round.run();
-            String znode = disturbance.choose();
-            if (znode != null && !losesItsNumbers(name, znode.substring(root.length()))) {
-              soon(direct.async().deleteTree(znode));
-              round.run();
-            }
-          }
-        });
+    forEachZnode((root, disturbance) -> {
+      try (ConclaveClient client = client()) {
+        RecipeFamily.Rounds.Round round = rounds.opener().open(client, root + "/x");
+        round.run();
+        round.run();
+        String znode = disturbance.choose();
+        if (znode != null && !losesItsNumbers(name, znode.substring(root.length()))) {
+          soon(direct.async().deleteTree(znode));
+          round.run();
+        }
+      }
+    });
   }
 
   private static boolean losesItsNumbers(String recipe, String znode) {

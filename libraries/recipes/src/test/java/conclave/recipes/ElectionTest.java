@@ -189,16 +189,15 @@ class ElectionTest extends RecipeTest {
                   client(),
                   path,
                   id,
-                  LeaderSelector.onThread(
-                      term -> {
-                        assertThat(inside.incrementAndGet()).isEqualTo(1);
-                        await()
-                            .atMost(Duration.ofMinutes(1))
-                            .until(() -> children().size() == 2 || enough.getCount() == 0);
-                        turns.add(id);
-                        inside.decrementAndGet();
-                        enough.countDown();
-                      })));
+                  LeaderSelector.onThread(term -> {
+                    assertThat(inside.incrementAndGet()).isEqualTo(1);
+                    await()
+                        .atMost(Duration.ofMinutes(1))
+                        .until(() -> children().size() == 2 || enough.getCount() == 0);
+                    turns.add(id);
+                    inside.decrementAndGet();
+                    enough.countDown();
+                  })));
       selectors.add(selector);
       selector.start();
       awaitChildren(selectors.size());
@@ -219,15 +218,14 @@ class ElectionTest extends RecipeTest {
                 client(),
                 path,
                 "a",
-                LeaderSelector.onThread(
-                    term -> {
-                      news.add("leads");
-                      try {
-                        new CountDownLatch(1).await();
-                      } catch (InterruptedException e) {
-                        news.add("interrupted " + term.isHeld());
-                      }
-                    })));
+                LeaderSelector.onThread(term -> {
+                  news.add("leads");
+                  try {
+                    new CountDownLatch(1).await();
+                  } catch (InterruptedException e) {
+                    news.add("interrupted " + term.isHeld());
+                  }
+                })));
     selector.start();
     assertThat(news.poll(60, TimeUnit.SECONDS)).isEqualTo("leads");
     assertThat(soon(selector.leader()).orElseThrow().id()).isEqualTo("a");

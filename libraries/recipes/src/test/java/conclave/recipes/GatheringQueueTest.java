@@ -31,11 +31,10 @@ class GatheringQueueTest extends CutTest {
       int joined = i + 1;
       await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () ->
-                  direct.find(at).isPresent()
-                      && direct.getChildren(at).stream().filter(n -> n.contains("member")).count()
-                          == joined);
+          .until(() ->
+              direct.find(at).isPresent()
+                  && direct.getChildren(at).stream().filter(n -> n.contains("member")).count()
+                      == joined);
     }
     for (int i = 0; i < 3; i++) {
       Start start = starts.get(i).get(60, TimeUnit.SECONDS);

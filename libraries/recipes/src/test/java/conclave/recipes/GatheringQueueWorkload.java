@@ -47,19 +47,18 @@ final class GatheringQueueWorkload extends SimulatedWorkload {
     joined.add(name);
     recipe
         .join(client, PATH + game, name.getBytes(UTF_8))
-        .whenComplete(
-            (start, failure) ->
-                guarded(
-                    machine,
-                    () -> {
-                      if (start != null) {
-                        judge(machine, game, name, start);
-                        next[machine.number()]++;
-                        later(machine, 600, () -> work(machine, client));
-                      } else if (!client.isEnded()) {
-                        failed(machine, "joins don't fail", failure);
-                      }
-                    }));
+        .whenComplete((start, failure) ->
+            guarded(
+                machine,
+                () -> {
+                  if (start != null) {
+                    judge(machine, game, name, start);
+                    next[machine.number()]++;
+                    later(machine, 600, () -> work(machine, client));
+                  } else if (!client.isEnded()) {
+                    failed(machine, "joins don't fail", failure);
+                  }
+                }));
   }
 
   private void judge(ClientMachine machine, int game, String name, Start start) {

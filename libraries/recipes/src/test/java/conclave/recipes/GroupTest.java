@@ -216,14 +216,13 @@ class GroupTest extends RecipeTest {
 
   private static Queue<String> follow(Group group) {
     Queue<String> heard = new ConcurrentLinkedQueue<>();
-    group.onChange(
-        event -> {
-          if (event instanceof Group.DataChanged changed) {
-            heard.add(changed.member().id() + "=" + new String(changed.member().data(), UTF_8));
-          } else {
-            heard.add((event instanceof Group.Joined ? "+" : "-") + event.member());
-          }
-        });
+    group.onChange(event -> {
+      if (event instanceof Group.DataChanged changed) {
+        heard.add(changed.member().id() + "=" + new String(changed.member().data(), UTF_8));
+      } else {
+        heard.add((event instanceof Group.Joined ? "+" : "-") + event.member());
+      }
+    });
     return heard;
   }
 

@@ -72,12 +72,11 @@ class JournalTest extends CutTest {
     assertThat(direct.getChildren(path + ".journal")).containsExactly("abandoned");
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () -> {
-              Journal impatient = new Journal(client, path, Duration.ofMillis(1));
-              impatient.make(tx -> tx.check(path, 0)).join();
-              List<String> names = direct.getChildren(path + ".journal");
-              assertThat(names).doesNotContain("abandoned");
-            });
+        .untilAsserted(() -> {
+          Journal impatient = new Journal(client, path, Duration.ofMillis(1));
+          impatient.make(tx -> tx.check(path, 0)).join();
+          List<String> names = direct.getChildren(path + ".journal");
+          assertThat(names).doesNotContain("abandoned");
+        });
   }
 }

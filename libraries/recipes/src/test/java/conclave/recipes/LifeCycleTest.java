@@ -179,13 +179,12 @@ class LifeCycleTest extends RecipeTest {
         ConclaveClient client = Cuts.client(relay.connectString(), SESSION_MS)) {
       CompletableFuture<CompletableFuture<byte[]>> taking = new CompletableFuture<>();
       CompletableFuture<Void> closed = new CompletableFuture<>();
-      relay.beforeEach(
-          op -> {
-            if (op == OpCode.MULTI && !taking.join().isDone()) {
-              client.closeAsync().thenAccept(closed::complete);
-              taking.join().cancel(false);
-            }
-          });
+      relay.beforeEach(op -> {
+        if (op == OpCode.MULTI && !taking.join().isDone()) {
+          client.closeAsync().thenAccept(closed::complete);
+          taking.join().cancel(false);
+        }
+      });
       taking.complete(new Queue(client, path).take());
       soon(closed);
     }
@@ -369,12 +368,11 @@ class LifeCycleTest extends RecipeTest {
       soon(new Configuration(client, path, "other").set(pin, 2));
       soon(soon(new ReliableQueue(client, path + "/requeued", path + "/locks").take()).requeue());
       CompletableFuture<CompletableFuture<byte[]>> taking = new CompletableFuture<>();
-      relay.beforeEach(
-          op -> {
-            if (op == OpCode.MULTI) {
-              taking.join().cancel(false);
-            }
-          });
+      relay.beforeEach(op -> {
+        if (op == OpCode.MULTI) {
+          taking.join().cancel(false);
+        }
+      });
       taking.complete(new Queue(client, path + "/cancelled").take());
       await().atMost(LONG).until(taking.join()::isDone);
     }
@@ -474,13 +472,12 @@ class LifeCycleTest extends RecipeTest {
     try (FrameRelay relay = new FrameRelay(RecipeTest::port);
         ConclaveClient client = Cuts.client(relay.connectString(), SESSION_MS)) {
       CompletableFuture<Void> deleted = new CompletableFuture<>();
-      relay.beforeEach(
-          op -> {
-            if (!deleted.isDone() && direct.exists(assignment).isPresent()) {
-              direct.delete(assignment);
-              deleted.complete(null);
-            }
-          });
+      relay.beforeEach(op -> {
+        if (!deleted.isDone() && direct.exists(assignment).isPresent()) {
+          direct.delete(assignment);
+          deleted.complete(null);
+        }
+      });
       soon(new TaskDistribution(client, path).dispatch("d"));
       soon(deleted);
       await().atMost(LONG).until(() -> direct.exists(assignment).isPresent());

@@ -266,16 +266,12 @@ final class LockFamily implements RecipeFamily {
       other
           .await(other.async().getChildren(path))
           .value()
-          .ifPresent(
-              children ->
-                  children
-                      .names()
-                      .forEach(
-                          name ->
-                              other.await(
-                                  other
-                                      .async()
-                                      .delete(path + "/" + name, ConclaveClient.ANY_VERSION))));
+          .ifPresent(children ->
+              children
+                  .names()
+                  .forEach(name ->
+                      other.await(
+                          other.async().delete(path + "/" + name, ConclaveClient.ANY_VERSION))));
     }
   }
 
@@ -284,33 +280,30 @@ final class LockFamily implements RecipeFamily {
     Map<String, Rounds> rounds = new LinkedHashMap<>();
     rounds.put(
         "Lock",
-        new Rounds(
-            (client, path) -> {
-              Lock lock = new Lock(client, path);
-              return () -> inTurn(lock.acquire(), lock.acquire());
-            }));
+        new Rounds((client, path) -> {
+          Lock lock = new Lock(client, path);
+          return () -> inTurn(lock.acquire(), lock.acquire());
+        }));
     rounds.put(
         "ReentrantLock",
-        new Rounds(
-            (client, path) -> {
-              ReentrantLock lock = new ReentrantLock(client, path);
-              return () -> {
-                try (Held outer = lock.lock();
-                    Held inner = lock.lock()) {
-                  assertThat(inner.token()).isEqualTo(outer.token());
-                }
-              };
-            }));
+        new Rounds((client, path) -> {
+          ReentrantLock lock = new ReentrantLock(client, path);
+          return () -> {
+            try (Held outer = lock.lock();
+                Held inner = lock.lock()) {
+              assertThat(inner.token()).isEqualTo(outer.token());
+            }
+          };
+        }));
     rounds.put(
         "ReadWriteLock",
-        new Rounds(
-            (client, path) -> {
-              ReadWriteLock lock = new ReadWriteLock(client, path);
-              return () -> {
-                inTurn(lock.read().acquire(), lock.write().acquire());
-                inTurn(lock.write().acquire(), lock.read().acquire());
-              };
-            }));
+        new Rounds((client, path) -> {
+          ReadWriteLock lock = new ReadWriteLock(client, path);
+          return () -> {
+            inTurn(lock.read().acquire(), lock.write().acquire());
+            inTurn(lock.write().acquire(), lock.read().acquire());
+          };
+        }));
     rounds.put(
         "MultiLock",
         new Rounds(
@@ -333,37 +326,35 @@ final class LockFamily implements RecipeFamily {
             }));
     rounds.put(
         "LeaderLatch",
-        new Rounds(
-            (client, path) ->
-                () -> {
-                  try (LeaderLatch first = started(latch(client, path))) {
-                    long term = first.awaitLeadership().token();
-                    try (LeaderLatch second = started(latch(client, path))) {
-                      CompletableFuture<Held> next = second.elected();
-                      first.close();
-                      assertThat(RecipeTest.soon(next).token()).isGreaterThan(term);
-                    }
-                  }
-                }));
+        new Rounds((client, path) ->
+            () -> {
+              try (LeaderLatch first = started(latch(client, path))) {
+                long term = first.awaitLeadership().token();
+                try (LeaderLatch second = started(latch(client, path))) {
+                  CompletableFuture<Held> next = second.elected();
+                  first.close();
+                  assertThat(RecipeTest.soon(next).token()).isGreaterThan(term);
+                }
+              }
+            }));
     rounds.put(
         "LeaderSelector",
-        new Rounds(
-            (client, path) ->
-                () -> {
-                  CompletableFuture<Long> worked = new CompletableFuture<>();
-                  try (LeaderSelector selector =
-                      new LeaderSelector(
-                          client,
-                          path,
-                          "me",
-                          term -> {
-                            worked.complete(term.token());
-                            return new CompletableFuture<Void>();
-                          })) {
-                    selector.start();
-                    assertThat(RecipeTest.soon(worked)).isPositive();
-                  }
-                }));
+        new Rounds((client, path) ->
+            () -> {
+              CompletableFuture<Long> worked = new CompletableFuture<>();
+              try (LeaderSelector selector =
+                  new LeaderSelector(
+                      client,
+                      path,
+                      "me",
+                      term -> {
+                        worked.complete(term.token());
+                        return new CompletableFuture<Void>();
+                      })) {
+                selector.start();
+                assertThat(RecipeTest.soon(worked)).isPositive();
+              }
+            }));
     rounds.put(
         "Barrier",
         new Rounds(

@@ -68,12 +68,11 @@ class LockTest extends RecipeTest {
       for (int i = 0; i < 25; i++) {
         all.add(
             lock.acquire()
-                .thenCompose(
-                    held -> {
-                      most.accumulateAndGet(inside.incrementAndGet(), Math::max);
-                      inside.decrementAndGet();
-                      return held.release();
-                    }));
+                .thenCompose(held -> {
+                  most.accumulateAndGet(inside.incrementAndGet(), Math::max);
+                  inside.decrementAndGet();
+                  return held.release();
+                }));
       }
     }
     soon(CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)));
@@ -165,14 +164,13 @@ class LockTest extends RecipeTest {
     ConclaveClient client = client();
     AtomicBoolean interrupted = new AtomicBoolean();
     Thread waiter =
-        new Thread(
-            () -> {
-              try (Held held = new Lock(client, path).lock()) {
-                throw new IllegalStateException("granted at the same time as " + held);
-              } catch (InterruptedException e) {
-                interrupted.set(true);
-              }
-            });
+        new Thread(() -> {
+          try (Held held = new Lock(client, path).lock()) {
+            throw new IllegalStateException("granted at the same time as " + held);
+          } catch (InterruptedException e) {
+            interrupted.set(true);
+          }
+        });
     waiter.start();
     awaitChildren(2);
     waiter.interrupt();
@@ -292,11 +290,9 @@ class LockTest extends RecipeTest {
     relay.cut();
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () ->
-                states.equals(
-                    List.of(
-                        SessionState.CONNECTED, SessionState.SUSPENDED, SessionState.CONNECTED)));
+        .until(() ->
+            states.equals(
+                List.of(SessionState.CONNECTED, SessionState.SUSPENDED, SessionState.CONNECTED)));
     assertThat(holder.isHeld()).isTrue();
     assertThat(holder.lost()).isNotDone();
     // The holder's watch on its own znode is set again.
@@ -345,12 +341,11 @@ class LockTest extends RecipeTest {
       all.add(
           new Lock(unlucky, path)
               .acquire()
-              .thenCompose(
-                  held -> {
-                    most.accumulateAndGet(inside.incrementAndGet(), Math::max);
-                    inside.decrementAndGet();
-                    return held.release();
-                  }));
+              .thenCompose(held -> {
+                most.accumulateAndGet(inside.incrementAndGet(), Math::max);
+                inside.decrementAndGet();
+                return held.release();
+              }));
       if (i % 6 == 0) {
         relay.cut();
       }
@@ -408,11 +403,10 @@ class LockTest extends RecipeTest {
           }
         };
     String result =
-        direct.awaitInterruptibly(
-            () -> {
-              Thread.currentThread().interrupt();
-              return future;
-            });
+        direct.awaitInterruptibly(() -> {
+          Thread.currentThread().interrupt();
+          return future;
+        });
     assertThat(result).isEqualTo("item");
     assertThat(Thread.interrupted()).isTrue();
   }
@@ -498,12 +492,11 @@ class LockTest extends RecipeTest {
     direct.create(holder, null, CreateMode.EPHEMERAL);
     CompletableFuture<Optional<Held>> second =
         lock.tryAcquire(Duration.ZERO)
-            .thenCompose(
-                none -> {
-                  assertThat(none).isEmpty();
-                  client.delete(holder, ConclaveClient.ANY_VERSION);
-                  return lock.tryAcquire(Duration.ZERO);
-                });
+            .thenCompose(none -> {
+              assertThat(none).isEmpty();
+              client.delete(holder, ConclaveClient.ANY_VERSION);
+              return lock.tryAcquire(Duration.ZERO);
+            });
     assertThat(soon(second)).isPresent();
   }
 

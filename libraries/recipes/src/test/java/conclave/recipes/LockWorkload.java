@@ -134,9 +134,8 @@ final class LockWorkload extends SimulatedWorkload {
           }
           attempt
               .granted()
-              .whenComplete(
-                  (held, failure) ->
-                      guarded(machine, () -> decided(machine, client, door, attempt, failure)));
+              .whenComplete((held, failure) ->
+                  guarded(machine, () -> decided(machine, client, door, attempt, failure)));
         });
   }
 

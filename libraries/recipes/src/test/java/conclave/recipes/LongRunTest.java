@@ -98,13 +98,12 @@ class LongRunTest {
       List<Future<?>> all = new ArrayList<>();
       for (RecipeFamily.Rounds.Round round : objects) {
         all.add(
-            threads.submit(
-                () -> {
-                  for (int i = 0; i < rounds / OBJECTS; i++) {
-                    round.run();
-                  }
-                  return null;
-                }));
+            threads.submit(() -> {
+              for (int i = 0; i < rounds / OBJECTS; i++) {
+                round.run();
+              }
+              return null;
+            }));
       }
       for (Future<?> each : all) {
         each.get();

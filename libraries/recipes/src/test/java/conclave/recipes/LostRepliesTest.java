@@ -50,25 +50,23 @@ class LostRepliesTest {
     AtomicBoolean made = new AtomicBoolean();
     AtomicInteger marks = new AtomicInteger();
     FaultyServerSimulation simulation =
-        new FaultyServerSimulation(
-            (op, path) -> {
-              boolean isMark = path.equals("/a/ready");
-              return switch (op) {
-                case CREATE2, MULTI -> {
-                  if (isMark || op == OpCode.MULTI) {
-                    marks.incrementAndGet();
-                    yield Response.refused(ErrorCode.THROTTLED_OP);
-                  }
-                  yield Response.of(new Reply.OfPathAndStat(path, stat(5)));
-                }
-                case EXISTS ->
-                    isMark && !made.get() ? Response.refused(ErrorCode.NO_NODE) : stated(9);
-                case GET_DATA -> Response.of(new Reply.OfData(new byte[0], stat(5)));
-                case GET_CHILDREN2 ->
-                    Response.of(new Reply.OfNamesAndStat(List.of("one", "two"), stat(1)));
-                default -> Response.done(op);
-              };
-            });
+        new FaultyServerSimulation((op, path) -> {
+          boolean isMark = path.equals("/a/ready");
+          return switch (op) {
+            case CREATE2, MULTI -> {
+              if (isMark || op == OpCode.MULTI) {
+                marks.incrementAndGet();
+                yield Response.refused(ErrorCode.THROTTLED_OP);
+              }
+              yield Response.of(new Reply.OfPathAndStat(path, stat(5)));
+            }
+            case EXISTS -> isMark && !made.get() ? Response.refused(ErrorCode.NO_NODE) : stated(9);
+            case GET_DATA -> Response.of(new Reply.OfData(new byte[0], stat(5)));
+            case GET_CHILDREN2 ->
+                Response.of(new Reply.OfNamesAndStat(List.of("one", "two"), stat(1)));
+            default -> Response.done(op);
+          };
+        });
     CompletableFuture<Void> entered = new DoubleBarrier(simulation.connect(), "/a", 2).enter();
     // After this time, the pauses between the attempts are several seconds long.
     simulation.pass(MINUTE);
@@ -88,19 +86,18 @@ class LostRepliesTest {
     AtomicInteger deletions = new AtomicInteger();
     AtomicBoolean lags = new AtomicBoolean();
     FaultyServerSimulation simulation =
-        new FaultyServerSimulation(
-            (op, path) ->
-                switch (op) {
-                  case DELETE -> {
-                    lags.set(true);
-                    yield deletions.incrementAndGet() == 1 ? null : Response.of(Reply.NOTHING);
-                  }
-                  case SYNC -> {
-                    lags.set(false);
-                    yield Response.done(op);
-                  }
-                  default -> stated(deletions.get() == 0 || lags.get() ? 1 : 9);
-                });
+        new FaultyServerSimulation((op, path) ->
+            switch (op) {
+              case DELETE -> {
+                lags.set(true);
+                yield deletions.incrementAndGet() == 1 ? null : Response.of(Reply.NOTHING);
+              }
+              case SYNC -> {
+                lags.set(false);
+                yield Response.done(op);
+              }
+              default -> stated(deletions.get() == 0 || lags.get() ? 1 : 9);
+            });
     CompletableFuture<Void> removed = new Barrier(simulation.connect(), "/a").remove();
     simulation.pass(MINUTE);
     assertThat(removed).isCompleted();
@@ -115,20 +112,19 @@ class LostRepliesTest {
   void peekReturnsTheFirstItemAfterManyLostRaces() {
     List<String> names = IntStream.range(0, 60).mapToObj("qn-%010d"::formatted).toList();
     FaultyServerSimulation simulation =
-        new FaultyServerSimulation(
-            (op, path) ->
-                switch (op) {
-                  case GET_CHILDREN, GET_CHILDREN2 ->
-                      Response.of(
-                          op == OpCode.GET_CHILDREN
-                              ? new Reply.OfNames(names)
-                              : new Reply.OfNamesAndStat(names, stat(1)));
-                  case GET_DATA ->
-                      path.compareTo("/a/qn-0000000010") < 0
-                          ? Response.refused(ErrorCode.NO_NODE)
-                          : Response.of(new Reply.OfData(path.getBytes(UTF_8), stat(1)));
-                  default -> Response.done(op);
-                });
+        new FaultyServerSimulation((op, path) ->
+            switch (op) {
+              case GET_CHILDREN, GET_CHILDREN2 ->
+                  Response.of(
+                      op == OpCode.GET_CHILDREN
+                          ? new Reply.OfNames(names)
+                          : new Reply.OfNamesAndStat(names, stat(1)));
+              case GET_DATA ->
+                  path.compareTo("/a/qn-0000000010") < 0
+                      ? Response.refused(ErrorCode.NO_NODE)
+                      : Response.of(new Reply.OfData(path.getBytes(UTF_8), stat(1)));
+              default -> Response.done(op);
+            });
     Queue queue = new Queue(simulation.connect(), "/a");
     for (int i = 0; i < 10; i++) {
       CompletableFuture<Optional<byte[]>> first = queue.peek();
@@ -144,22 +140,21 @@ class LostRepliesTest {
     AtomicInteger deletions = new AtomicInteger();
     AtomicBoolean reading = new AtomicBoolean();
     FaultyServerSimulation simulation =
-        new FaultyServerSimulation(
-            (op, path) ->
-                switch (op) {
-                  case CREATE2 -> Response.of(new Reply.OfPathAndStat(path, stat(5)));
-                  case EXISTS -> stated(5);
-                  case SYNC -> {
-                    reading.set(true);
-                    yield Response.done(op);
-                  }
-                  case GET_DATA -> Response.of(new Reply.OfData(new byte[] {'0'}, stat(5)));
-                  case DELETE -> {
-                    deletions.incrementAndGet();
-                    yield Response.of(Reply.NOTHING);
-                  }
-                  default -> Response.done(op);
-                });
+        new FaultyServerSimulation((op, path) ->
+            switch (op) {
+              case CREATE2 -> Response.of(new Reply.OfPathAndStat(path, stat(5)));
+              case EXISTS -> stated(5);
+              case SYNC -> {
+                reading.set(true);
+                yield Response.done(op);
+              }
+              case GET_DATA -> Response.of(new Reply.OfData(new byte[] {'0'}, stat(5)));
+              case DELETE -> {
+                deletions.incrementAndGet();
+                yield Response.of(Reply.NOTHING);
+              }
+              default -> Response.done(op);
+            });
     CompletableFuture<Registration> subscribed =
         new PublishSubscribe(simulation.connect(), "/a")
             .subscribe(
@@ -180,17 +175,16 @@ class LostRepliesTest {
     AtomicInteger transactions = new AtomicInteger();
     AtomicBoolean isDown = new AtomicBoolean(true);
     FaultyServerSimulation simulation =
-        new FaultyServerSimulation(
-            (op, path) ->
-                switch (op) {
-                  case MULTI -> {
-                    transactions.incrementAndGet();
-                    yield null;
-                  }
-                  case GET_DATA -> Response.refused(ErrorCode.NO_NODE);
-                  case CREATE2 -> Response.of(new Reply.OfPathAndStat(path, stat(5)));
-                  default -> isDown.get() ? null : Response.done(op);
-                });
+        new FaultyServerSimulation((op, path) ->
+            switch (op) {
+              case MULTI -> {
+                transactions.incrementAndGet();
+                yield null;
+              }
+              case GET_DATA -> Response.refused(ErrorCode.NO_NODE);
+              case CREATE2 -> Response.of(new Reply.OfPathAndStat(path, stat(5)));
+              default -> isDown.get() ? null : Response.done(op);
+            });
     CompletableFuture<TransactionOutcome> change =
         new Journal(simulation.connect(), "/a", Duration.ofMinutes(10))
             .make(transaction -> transaction.delete("/a", 0));

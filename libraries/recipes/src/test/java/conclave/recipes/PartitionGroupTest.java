@@ -158,10 +158,9 @@ class PartitionGroupTest extends RecipeTest {
       relay.open();
       await()
           .atMost(SOON)
-          .until(
-              () ->
-                  !one.owned().isEmpty()
-                      && one.owned().size() + two.owned().size() + three.owned().size() == 4);
+          .until(() ->
+              !one.owned().isEmpty()
+                  && one.owned().size() + two.owned().size() + three.owned().size() == 4);
     }
   }
 
@@ -185,10 +184,9 @@ class PartitionGroupTest extends RecipeTest {
     }
     await()
         .atMost(SOON)
-        .until(
-            () ->
-                all.stream().mapToInt(c -> c.owned().size()).sum() == 6
-                    && all.stream().noneMatch(c -> c.owned().size() > 2));
+        .until(() ->
+            all.stream().mapToInt(c -> c.owned().size()).sum() == 6
+                && all.stream().noneMatch(c -> c.owned().size() > 2));
   }
 
   /**

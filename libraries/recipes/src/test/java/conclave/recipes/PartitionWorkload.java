@@ -37,12 +37,11 @@ final class PartitionWorkload extends SimulatedWorkload {
     group
         .declareTopic(TOPIC, PARTITIONS)
         .thenCompose(declared -> group.join(id, new Worker(machine, client)))
-        .whenComplete(
-            (consumer, failure) -> {
-              if (failure != null && !client.isEnded()) {
-                later(machine, 500, () -> work(machine, client));
-              }
-            });
+        .whenComplete((consumer, failure) -> {
+          if (failure != null && !client.isEnded()) {
+            later(machine, 500, () -> work(machine, client));
+          }
+        });
   }
 
   /** Works on assigned partitions and reports them to the judge. */
@@ -100,18 +99,17 @@ final class PartitionWorkload extends SimulatedWorkload {
     if (before != null && before >= token) {
       machine.fail("tokens grow", partition + " token=" + token + " before=" + before);
     }
-    working.forEach(
-        (other, partitions) -> {
-          ConclaveClient client = users.get(other).client;
-          if (other != machine.number()
-              && partitions.containsKey(partition)
-              && client != null
-              && isCertain(client)) {
-            machine.fail(
-                "a partition has one owner",
-                partition + " is owned by " + other + " and " + machine.number());
-          }
-        });
+    working.forEach((other, partitions) -> {
+      ConclaveClient client = users.get(other).client;
+      if (other != machine.number()
+          && partitions.containsKey(partition)
+          && client != null
+          && isCertain(client)) {
+        machine.fail(
+            "a partition has one owner",
+            partition + " is owned by " + other + " and " + machine.number());
+      }
+    });
   }
 
   @Override

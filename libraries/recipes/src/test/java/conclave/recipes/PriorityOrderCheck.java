@@ -55,11 +55,10 @@ final class PriorityOrderCheck {
         long asked = ++now;
         return queue
             .take()
-            .thenApply(
-                item -> {
-                  took(machine, new String(item, UTF_8), began, asked);
-                  return new QueueWorkload.Taken(item, true);
-                });
+            .thenApply(item -> {
+              took(machine, new String(item, UTF_8), began, asked);
+              return new QueueWorkload.Taken(item, true);
+            });
       }
     };
   }
@@ -71,11 +70,10 @@ final class PriorityOrderCheck {
       machine.fail("the most urgent item is taken first", item + " was skipped");
     }
     long at = ++now;
-    acknowledged.forEach(
-        (other, since) -> {
-          if (since < began && priority(other) < priority(item) && !taken.contains(other)) {
-            skipped.putIfAbsent(other, at);
-          }
-        });
+    acknowledged.forEach((other, since) -> {
+      if (since < began && priority(other) < priority(item) && !taken.contains(other)) {
+        skipped.putIfAbsent(other, at);
+      }
+    });
   }
 }

@@ -29,15 +29,11 @@ class ProposalTest extends RecipeTest {
         Proposal proposal = carriedOut(path + "/" + nth);
         direct.delete(proposal.path(Proposal.COORDINATOR));
         AtomicInteger untilDeletion = new AtomicInteger(nth);
-        relay.beforeEach(
-            op -> {
-              if (untilDeletion.decrementAndGet() == 0) {
-                proposal
-                    .cleanUp()
-                    .thenCompose(x -> direct.async().deleteTree(proposal.root()))
-                    .join();
-              }
-            });
+        relay.beforeEach(op -> {
+          if (untilDeletion.decrementAndGet() == 0) {
+            proposal.cleanUp().thenCompose(x -> direct.async().deleteTree(proposal.root())).join();
+          }
+        });
         Proposal.State state = soon(new Proposal(reader, proposal.root()).state());
         if (!state.participants().isEmpty()) {
           assertThat(state.proposal()).as("at request %d", nth).isEqualTo(ORDER);
@@ -58,16 +54,15 @@ class ProposalTest extends RecipeTest {
         soon(proposal.vote("bank", true));
         direct.delete(proposal.path(Proposal.COORDINATOR));
         AtomicInteger untilEnd = new AtomicInteger(nth);
-        relay.beforeEach(
-            op -> {
-              if (untilEnd.decrementAndGet() == 0) {
-                proposal
-                    .decide()
-                    .thenCompose(x -> proposal.markDone("bank"))
-                    .thenCompose(x -> proposal.cleanUp())
-                    .join();
-              }
-            });
+        relay.beforeEach(op -> {
+          if (untilEnd.decrementAndGet() == 0) {
+            proposal
+                .decide()
+                .thenCompose(x -> proposal.markDone("bank"))
+                .thenCompose(x -> proposal.cleanUp())
+                .join();
+          }
+        });
         assertThat(soon(new Proposal(reader, proposal.root()).decide()))
             .as("at request %d", nth)
             .isPresent();

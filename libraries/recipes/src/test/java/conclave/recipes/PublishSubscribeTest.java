@@ -250,11 +250,10 @@ class PublishSubscribeTest extends CutTest {
     await().atMost(Duration.ofMinutes(1)).until(() -> seen.size() == 100);
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              topic.publish(bytes("more")).join();
-              return direct.getChildren(path + "/messages").size() <= 60;
-            });
+        .until(() -> {
+          topic.publish(bytes("more")).join();
+          return direct.getChildren(path + "/messages").size() <= 60;
+        });
     books.close();
     await()
         .atMost(Duration.ofMinutes(1))
@@ -283,10 +282,9 @@ class PublishSubscribeTest extends CutTest {
     topic.forget("books").join();
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () ->
-                direct.find(path + "/subscribers/books/active").isPresent()
-                    && direct.getData(path + "/subscribers/books").stat().czxid() > first);
+        .until(() ->
+            direct.find(path + "/subscribers/books/active").isPresent()
+                && direct.getData(path + "/subscribers/books").stat().czxid() > first);
     publish(topic, 1, 2);
     await().atMost(Duration.ofMinutes(1)).until(() -> seen.size() == 2);
     assertThat(seen).containsExactlyElementsOf(numbered(0, 2));
@@ -355,11 +353,10 @@ class PublishSubscribeTest extends CutTest {
     publish(topic, 5, 8);
     await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () ->
-                seen.size() == 3
-                    && text(direct.getData(path + "/subscribers/named").data()).equals("7")
-                    && text(direct.getData(path + "/subscribers/away").data()).equals("7"));
+        .until(() ->
+            seen.size() == 3
+                && text(direct.getData(path + "/subscribers/named").data()).equals("7")
+                && text(direct.getData(path + "/subscribers/away").data()).equals("7"));
     leaving.close();
     direct.deleteTree(path + "/messages");
     publish(topic, 8, 10);
@@ -408,13 +405,12 @@ class PublishSubscribeTest extends CutTest {
     PublishSubscribe topic = new PublishSubscribe(client, path);
     List<Long> numbers = new CopyOnWriteArrayList<>();
     soon(
-        topic.subscribe(
-            message -> {
-              numbers.add(message.number());
-              if (message.number() == 2) {
-                client.delete(path + "/messages/m-0000000020");
-              }
-            }));
+        topic.subscribe(message -> {
+          numbers.add(message.number());
+          if (message.number() == 2) {
+            client.delete(path + "/messages/m-0000000020");
+          }
+        }));
     direct.ensurePath(path + "/messages");
     settle(client);
     Transaction burst = client.transaction();

@@ -83,14 +83,13 @@ final class PublishSubscribeWorkload extends SimulatedWorkload {
     received.put(machine.number(), own);
     topic
         .subscribe(message -> guarded(machine, () -> hear(machine, own, message)))
-        .whenComplete(
-            (listening, failure) -> {
-              if (failure == null) {
-                own.listeningSince = ++now;
-              } else if (!client.isEnded()) {
-                failed(machine, "subscribing doesn't fail", failure);
-              }
-            });
+        .whenComplete((listening, failure) -> {
+          if (failure == null) {
+            own.listeningSince = ++now;
+          } else if (!client.isEnded()) {
+            failed(machine, "subscribing doesn't fail", failure);
+          }
+        });
     topic.subscribe(BOOKS, From.EARLIEST, message -> recipe.deal(book(machine, message)));
     publish(machine, client, topic);
   }
@@ -103,18 +102,17 @@ final class PublishSubscribeWorkload extends SimulatedWorkload {
     long begunAt = ++now;
     topic
         .publish(news.getBytes(UTF_8))
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                machine.log(() -> "has published " + news);
-                acknowledged.put(news, begunAt);
-                if (isHealed()) {
-                  user(machine).doneAfterFaults++;
-                }
-              } else if (!client.isEnded()) {
-                failed(machine, "publishing doesn't fail", failure);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            machine.log(() -> "has published " + news);
+            acknowledged.put(news, begunAt);
+            if (isHealed()) {
+              user(machine).doneAfterFaults++;
+            }
+          } else if (!client.isEnded()) {
+            failed(machine, "publishing doesn't fail", failure);
+          }
+        });
     later(machine, 1_500, () -> publish(machine, client, topic));
   }
 

@@ -360,43 +360,40 @@ final class QueueFamily implements RecipeFamily {
     Map<String, Rounds> rounds = new LinkedHashMap<>();
     rounds.put(
         "Queue",
-        new Rounds(
-            (client, path) -> {
-              Queue queue = new Queue(client, path);
-              return () -> {
-                RecipeTest.soon(queue.offer(bytes("first")));
-                RecipeTest.soon(queue.offer(bytes("second")));
-                assertThat(RecipeTest.soon(queue.take())).isEqualTo(bytes("first"));
-                assertThat(RecipeTest.soon(queue.poll())).hasValue(bytes("second"));
-              };
-            }));
+        new Rounds((client, path) -> {
+          Queue queue = new Queue(client, path);
+          return () -> {
+            RecipeTest.soon(queue.offer(bytes("first")));
+            RecipeTest.soon(queue.offer(bytes("second")));
+            assertThat(RecipeTest.soon(queue.take())).isEqualTo(bytes("first"));
+            assertThat(RecipeTest.soon(queue.poll())).hasValue(bytes("second"));
+          };
+        }));
     rounds.put(
         "PriorityQueue",
-        new Rounds(
-            (client, path) -> {
-              PriorityQueue queue = new PriorityQueue(client, path);
-              return () -> {
-                RecipeTest.soon(queue.offer(bytes("second"), 7));
-                RecipeTest.soon(queue.offer(bytes("third"), 7));
-                RecipeTest.soon(queue.offer(bytes("first"), -7));
-                for (String next : List.of("first", "second", "third")) {
-                  assertThat(RecipeTest.soon(queue.take())).isEqualTo(bytes(next));
-                }
-              };
-            }));
+        new Rounds((client, path) -> {
+          PriorityQueue queue = new PriorityQueue(client, path);
+          return () -> {
+            RecipeTest.soon(queue.offer(bytes("second"), 7));
+            RecipeTest.soon(queue.offer(bytes("third"), 7));
+            RecipeTest.soon(queue.offer(bytes("first"), -7));
+            for (String next : List.of("first", "second", "third")) {
+              assertThat(RecipeTest.soon(queue.take())).isEqualTo(bytes(next));
+            }
+          };
+        }));
     rounds.put(
         "DelayQueue",
-        new Rounds(
-            (client, path) -> {
-              DelayQueue queue = new DelayQueue(client, path);
-              Instant due = Instant.now();
-              return () -> {
-                RecipeTest.soon(queue.offer(bytes("first"), due));
-                RecipeTest.soon(queue.offer(bytes("second"), due));
-                assertThat(RecipeTest.soon(queue.take())).isEqualTo(bytes("first"));
-                assertThat(RecipeTest.soon(queue.take())).isEqualTo(bytes("second"));
-              };
-            }));
+        new Rounds((client, path) -> {
+          DelayQueue queue = new DelayQueue(client, path);
+          Instant due = Instant.now();
+          return () -> {
+            RecipeTest.soon(queue.offer(bytes("first"), due));
+            RecipeTest.soon(queue.offer(bytes("second"), due));
+            assertThat(RecipeTest.soon(queue.take())).isEqualTo(bytes("first"));
+            assertThat(RecipeTest.soon(queue.take())).isEqualTo(bytes("second"));
+          };
+        }));
     rounds.put(
         "ReliableQueue",
         new Rounds(
@@ -611,12 +608,11 @@ final class QueueFamily implements RecipeFamily {
       throws Exception {
     CompletableFuture<Void> reached = new CompletableFuture<>();
     try (var listening =
-        provider.onChange(
-            now -> {
-              if (now.equals(wanted)) {
-                reached.complete(null);
-              }
-            })) {
+        provider.onChange(now -> {
+          if (now.equals(wanted)) {
+            reached.complete(null);
+          }
+        })) {
       if (!provider.instances().equals(wanted)) {
         RecipeTest.soon(reached);
       }

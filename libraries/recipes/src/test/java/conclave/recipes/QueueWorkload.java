@@ -89,19 +89,18 @@ final class QueueWorkload extends SimulatedWorkload {
     offered.add(item);
     own.offering++;
     ends.offer(item.getBytes(UTF_8))
-        .whenComplete(
-            (done, failure) -> {
-              own.offering--;
-              if (failure != null && !client.isEnded()) {
-                failed(machine, "offers don't fail", failure);
-              } else if (failure == null) {
-                machine.log(() -> "has offered " + item);
-                acknowledged.add(item);
-                if (isHealed()) {
-                  user(machine).doneAfterFaults++;
-                }
-              }
-            });
+        .whenComplete((done, failure) -> {
+          own.offering--;
+          if (failure != null && !client.isEnded()) {
+            failed(machine, "offers don't fail", failure);
+          } else if (failure == null) {
+            machine.log(() -> "has offered " + item);
+            acknowledged.add(item);
+            if (isHealed()) {
+              user(machine).doneAfterFaults++;
+            }
+          }
+        });
     later(machine, 1_000, () -> offer(machine, client, ends));
   }
 
@@ -112,16 +111,15 @@ final class QueueWorkload extends SimulatedWorkload {
     InProgress own = inProgress.get(machine.number());
     own.taking = true;
     ends.take(machine)
-        .whenComplete(
-            (got, failure) -> {
-              own.taking = false;
-              if (got != null) {
-                took(machine, new String(got.item(), UTF_8), got.certain());
-              } else if (failure != null && !client.isEnded()) {
-                failed(machine, "takes don't fail", failure);
-              }
-              later(machine, 600, () -> take(machine, client, ends));
-            });
+        .whenComplete((got, failure) -> {
+          own.taking = false;
+          if (got != null) {
+            took(machine, new String(got.item(), UTF_8), got.certain());
+          } else if (failure != null && !client.isEnded()) {
+            failed(machine, "takes don't fail", failure);
+          }
+          later(machine, 600, () -> take(machine, client, ends));
+        });
   }
 
   private void took(ClientMachine machine, String item, boolean certain) {

@@ -40,20 +40,19 @@ class RecipeLimitsTest {
   void timeLimitsHold(Behaviour behaviour) {
     List<String> late = new ArrayList<>();
     RecipeFamily.all(RecipeFamily::limited)
-        .forEach(
-            (name, call) -> {
-              for (Duration within : List.of(Duration.ZERO, Duration.ofMillis(1), SECOND)) {
-                FaultyServerSimulation simulation = simulation(behaviour);
-                CompletableFuture<?> result = call.run(simulation.connect(), "/a", within);
-                simulation.pass((within.isZero() ? FOR_ANSWERS : within).plusMillis(10));
-                if (name.equals("DoubleBarrier enter") && !within.isZero()) {
-                  simulation.pass(AttemptLoop.WITHDRAWAL_LIMIT);
-                }
-                if (!result.isDone()) {
-                  late.add(name + " within " + within);
-                }
-              }
-            });
+        .forEach((name, call) -> {
+          for (Duration within : List.of(Duration.ZERO, Duration.ofMillis(1), SECOND)) {
+            FaultyServerSimulation simulation = simulation(behaviour);
+            CompletableFuture<?> result = call.run(simulation.connect(), "/a", within);
+            simulation.pass((within.isZero() ? FOR_ANSWERS : within).plusMillis(10));
+            if (name.equals("DoubleBarrier enter") && !within.isZero()) {
+              simulation.pass(AttemptLoop.WITHDRAWAL_LIMIT);
+            }
+            if (!result.isDone()) {
+              late.add(name + " within " + within);
+            }
+          }
+        });
     assertThat(late).isEmpty();
   }
 
@@ -64,26 +63,24 @@ class RecipeLimitsTest {
     Map<String, Function<ConclaveClient, Object>> calls = RecipeFamily.all(RecipeFamily::standing);
     RecipeFamily.all(RecipeFamily::calls).forEach((name, call) -> calls.put(name, call::apply));
     List<String> endless = new ArrayList<>();
-    calls.forEach(
-        (name, call) -> {
-          for (int seconds : List.of(-1, 0, 1, 20)) {
-            FaultyServerSimulation simulation = simulation(behaviour);
-            ConclaveClient client = simulation.connect();
-            if (seconds < 0) {
-              close(simulation, client);
-            }
-            Object result = call.apply(client);
-            if (seconds >= 0) {
-              simulation.pass(Duration.ofSeconds(seconds));
-              close(simulation, client);
-            }
-            simulation.pass(SECOND);
-            if (result instanceof CompletableFuture<?> future && !future.isDone()) {
-              endless.add(
-                  name + (seconds < 0 ? " after" : " " + seconds + " s before") + " the end");
-            }
-          }
-        });
+    calls.forEach((name, call) -> {
+      for (int seconds : List.of(-1, 0, 1, 20)) {
+        FaultyServerSimulation simulation = simulation(behaviour);
+        ConclaveClient client = simulation.connect();
+        if (seconds < 0) {
+          close(simulation, client);
+        }
+        Object result = call.apply(client);
+        if (seconds >= 0) {
+          simulation.pass(Duration.ofSeconds(seconds));
+          close(simulation, client);
+        }
+        simulation.pass(SECOND);
+        if (result instanceof CompletableFuture<?> future && !future.isDone()) {
+          endless.add(name + (seconds < 0 ? " after" : " " + seconds + " s before") + " the end");
+        }
+      }
+    });
     assertThat(endless).isEmpty();
   }
 
@@ -93,27 +90,25 @@ class RecipeLimitsTest {
     Map<String, Function<ConclaveClient, Object>> calls = RecipeFamily.all(RecipeFamily::standing);
     RecipeFamily.all(RecipeFamily::calls).forEach((name, call) -> calls.put(name, call::apply));
     List<String> blocking = new ArrayList<>();
-    calls.forEach(
-        (name, call) -> {
-          FaultyServerSimulation simulation = simulation(Behaviour.SILENT);
-          ConclaveClient client = simulation.connect();
-          if (call.apply(client) instanceof CompletableFuture<?> result) {
-            client
-                .executor()
-                .execute(
-                    () -> {
-                      try {
-                        result.get(1, TimeUnit.MILLISECONDS);
-                      } catch (IllegalStateException e) {
-                        return;
-                      } catch (Exception e) {
-                        // The call has blocked.
-                      }
-                      blocking.add(name);
-                    });
-            simulation.pass(SECOND);
-          }
-        });
+    calls.forEach((name, call) -> {
+      FaultyServerSimulation simulation = simulation(Behaviour.SILENT);
+      ConclaveClient client = simulation.connect();
+      if (call.apply(client) instanceof CompletableFuture<?> result) {
+        client
+            .executor()
+            .execute(() -> {
+              try {
+                result.get(1, TimeUnit.MILLISECONDS);
+              } catch (IllegalStateException e) {
+                return;
+              } catch (Exception e) {
+                // The call has blocked.
+              }
+              blocking.add(name);
+            });
+        simulation.pass(SECOND);
+      }
+    });
     assertThat(blocking).isEmpty();
   }
 

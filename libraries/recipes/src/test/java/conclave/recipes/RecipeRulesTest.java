@@ -42,14 +42,13 @@ class RecipeRulesTest extends RecipeTest {
     CompletableFuture<Object> refused = new CompletableFuture<>();
     client
         .executor()
-        .execute(
-            () -> {
-              try {
-                refused.complete(call.run(client, path));
-              } catch (Throwable e) {
-                refused.completeExceptionally(e);
-              }
-            });
+        .execute(() -> {
+          try {
+            refused.complete(call.run(client, path));
+          } catch (Throwable e) {
+            refused.completeExceptionally(e);
+          }
+        });
     assertThatThrownBy(() -> soon(refused)).hasCauseInstanceOf(IllegalStateException.class);
     // If the call had started anything, its znodes would exist after ten further replies.
     for (int answers = 0; answers < 10; answers++) {

@@ -111,26 +111,22 @@ class RefusedRequestsTest {
     int most = isWithoutAnswer(behaviour) ? MOST_REQUESTS_WITHOUT_ANSWER : MOST_REQUESTS;
     for (ErrorCode error : errors(behaviour)) {
       calls()
-          .forEach(
-              (name, call) -> {
-                FaultyServerSimulation simulation = new FaultyServerSimulation(behaviour, error);
-                CompletableFuture<?> result = call.apply(simulation.connect());
-                simulation.pass(LONG);
-                check(name + " " + error, simulation, most, wrong);
-                if (behaviour == Behaviour.REFUSE_ALL
-                    && FINAL.contains(error)
-                    && !result.isDone()) {
-                  wrong.add(name + " " + error + " doesn't complete");
-                }
-              });
+          .forEach((name, call) -> {
+            FaultyServerSimulation simulation = new FaultyServerSimulation(behaviour, error);
+            CompletableFuture<?> result = call.apply(simulation.connect());
+            simulation.pass(LONG);
+            check(name + " " + error, simulation, most, wrong);
+            if (behaviour == Behaviour.REFUSE_ALL && FINAL.contains(error) && !result.isDone()) {
+              wrong.add(name + " " + error + " doesn't complete");
+            }
+          });
       standing()
-          .forEach(
-              (name, start) -> {
-                FaultyServerSimulation simulation = new FaultyServerSimulation(behaviour, error);
-                assertThat(start.apply(simulation.connect())).as(name).isNotNull();
-                simulation.pass(LONG);
-                check(name + " " + error, simulation, most, wrong);
-              });
+          .forEach((name, start) -> {
+            FaultyServerSimulation simulation = new FaultyServerSimulation(behaviour, error);
+            assertThat(start.apply(simulation.connect())).as(name).isNotNull();
+            simulation.pass(LONG);
+            check(name + " " + error, simulation, most, wrong);
+          });
     }
     assertThat(String.join("\n", wrong)).isEmpty();
   }
@@ -152,22 +148,21 @@ class RefusedRequestsTest {
     AtomicLong change = new AtomicLong(5);
     AtomicInteger reads = new AtomicInteger();
     FaultyServerSimulation simulation =
-        new FaultyServerSimulation(
-            (op, path) -> {
-              boolean isBad = path.equals("/a/bad");
-              Stat stat = new Stat(5, isBad ? change.get() : 5, 0, 0, 0, 0, 0, 0, 0, 0, 5);
-              return switch (op) {
-                case EXISTS -> Response.of(new Reply.OfStat(stat));
-                case GET_DATA -> {
-                  boolean fails = isBad && change.get() == 5;
-                  reads.addAndGet(fails ? 1 : 0);
-                  yield fails ? null : Response.of(new Reply.OfData(DATA, stat));
-                }
-                case GET_CHILDREN2 ->
-                    Response.of(new Reply.OfNamesAndStat(List.of("bad", "good"), stat));
-                default -> Response.done(op);
-              };
-            });
+        new FaultyServerSimulation((op, path) -> {
+          boolean isBad = path.equals("/a/bad");
+          Stat stat = new Stat(5, isBad ? change.get() : 5, 0, 0, 0, 0, 0, 0, 0, 0, 5);
+          return switch (op) {
+            case EXISTS -> Response.of(new Reply.OfStat(stat));
+            case GET_DATA -> {
+              boolean fails = isBad && change.get() == 5;
+              reads.addAndGet(fails ? 1 : 0);
+              yield fails ? null : Response.of(new Reply.OfData(DATA, stat));
+            }
+            case GET_CHILDREN2 ->
+                Response.of(new Reply.OfNamesAndStat(List.of("bad", "good"), stat));
+            default -> Response.done(op);
+          };
+        });
     Cache cache = simulation.connect().cache("/a", Cache.Depth.CHILDREN);
     CompletableFuture<Cache> loaded = cache.start();
     simulation.pass(Duration.ofSeconds(50));
@@ -187,11 +182,10 @@ class RefusedRequestsTest {
   void streamPausesBeforeRepeatingAReadThatBreaksTheConnection() {
     AtomicInteger reads = new AtomicInteger();
     FaultyServerSimulation simulation =
-        new FaultyServerSimulation(
-            (op, path) -> {
-              reads.addAndGet(op == OpCode.GET_DATA ? 1 : 0);
-              return op == OpCode.GET_DATA ? null : Response.done(op);
-            });
+        new FaultyServerSimulation((op, path) -> {
+          reads.addAndGet(op == OpCode.GET_DATA ? 1 : 0);
+          return op == OpCode.GET_DATA ? null : Response.done(op);
+        });
     assertThat(simulation.connect().watch("/a").forEach(node -> {})).isNotNull();
     simulation.pass(Duration.ofMinutes(10));
     // The stream sends the read three times, then pauses for up to ten seconds.
@@ -202,19 +196,18 @@ class RefusedRequestsTest {
   @Test
   void deleteTreeEndsAtItsTimeLimit() {
     FaultyServerSimulation simulation =
-        new FaultyServerSimulation(
-            (op, path) ->
-                switch (op) {
-                  case DELETE ->
-                      path.equals("/a")
-                          ? Response.refused(ErrorCode.NOT_EMPTY)
-                          : Response.of(Reply.NOTHING);
-                  case GET_CHILDREN2 ->
-                      Response.of(
-                          new Reply.OfNamesAndStat(
-                              List.of("b"), new Stat(5, 5, 0, 0, 0, 0, 0, 0, 0, 0, 5)));
-                  default -> Response.done(op);
-                });
+        new FaultyServerSimulation((op, path) ->
+            switch (op) {
+              case DELETE ->
+                  path.equals("/a")
+                      ? Response.refused(ErrorCode.NOT_EMPTY)
+                      : Response.of(Reply.NOTHING);
+              case GET_CHILDREN2 ->
+                  Response.of(
+                      new Reply.OfNamesAndStat(
+                          List.of("b"), new Stat(5, 5, 0, 0, 0, 0, 0, 0, 0, 0, 5)));
+              default -> Response.done(op);
+            });
     CompletableFuture<Void> deleted =
         simulation.connect().within(Duration.ofSeconds(2)).deleteTree("/a");
     simulation.pass(Duration.ofSeconds(1));

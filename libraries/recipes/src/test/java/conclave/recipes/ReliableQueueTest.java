@@ -62,18 +62,15 @@ class ReliableQueueTest extends CutTest {
     // An item is available, but the session is being closed, so every attempt fails immediately.
     closing
         .executor()
-        .execute(
-            () -> {
-              closing.closeAsync();
-              closing
-                  .executor()
-                  .execute(
-                      () ->
-                          closing.schedule(
-                              () ->
-                                  queue.take().whenComplete((item, failure) -> late.cancel(false)),
-                              Duration.ZERO));
-            });
+        .execute(() -> {
+          closing.closeAsync();
+          closing
+              .executor()
+              .execute(() ->
+                  closing.schedule(
+                      () -> queue.take().whenComplete((item, failure) -> late.cancel(false)),
+                      Duration.ZERO));
+        });
     assertThat(late).failsWithin(60, TimeUnit.SECONDS);
   }
 

@@ -35,17 +35,15 @@ class SemaphoreTest extends RecipeTest {
         all.add(
             semaphore
                 .acquire()
-                .thenCompose(
-                    held -> {
-                      most.accumulateAndGet(inside.incrementAndGet(), Math::max);
-                      return client
-                          .sync(path)
-                          .thenCompose(
-                              synced -> {
-                                inside.decrementAndGet();
-                                return held.release();
-                              });
-                    }));
+                .thenCompose(held -> {
+                  most.accumulateAndGet(inside.incrementAndGet(), Math::max);
+                  return client
+                      .sync(path)
+                      .thenCompose(synced -> {
+                        inside.decrementAndGet();
+                        return held.release();
+                      });
+                }));
       }
     }
     soon(CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)));

@@ -43,35 +43,31 @@ class SimulatedCoordinationTest {
                         new DoubleBarrier(client, path, DoubleBarrierWorkload.NEEDED))),
         27,
         150),
-    GATHERING_QUEUE(
-        members ->
-            new GatheringQueueWorkload(
-                USERS,
-                members,
-                (client, path, data) ->
-                    new GatheringQueue(client, path, GatheringQueueWorkload.SIZE).join(data))),
+    GATHERING_QUEUE(members ->
+        new GatheringQueueWorkload(
+            USERS,
+            members,
+            (client, path, data) ->
+                new GatheringQueue(client, path, GatheringQueueWorkload.SIZE).join(data))),
     TWO_PHASE_COMMIT(
         members -> new TwoPhaseCommitWorkload(USERS, members, TwoPhaseCommitWorkload.plain())),
     PUBLISH_SUBSCRIBE(
         members -> new PublishSubscribeWorkload(USERS, members, PublishSubscribeWorkload.plain())),
     TASK_DISTRIBUTION(members -> new TaskWorkload(USERS, members)),
-    CONFIGURATION(
-        members ->
-            new ConfigurationWorkload(
-                USERS,
-                members,
-                (client, config, value) -> config.set(ConfigurationWorkload.SETTING, value))),
+    CONFIGURATION(members ->
+        new ConfigurationWorkload(
+            USERS,
+            members,
+            (client, config, value) -> config.set(ConfigurationWorkload.SETTING, value))),
     PRIORITY_QUEUE(members -> priorities(members, PriorityQueue::offer), 10),
     DELAY_QUEUE(
         members -> delays(members, client -> new DelayQueue(client, QueueWorkload.PATH)::take)),
-    MULTI_LOCK(
-        members ->
-            SimulatedRecipesTest.contention(
-                members, (client, user) -> machine -> locks(client, List.of("a", "b", "c")))),
-    LEADER_SELECTOR(
-        members ->
-            SimulatedRecipesTest.contention(
-                members, (client, user) -> machine -> leadership(client, "user-" + user)));
+    MULTI_LOCK(members ->
+        SimulatedRecipesTest.contention(
+            members, (client, user) -> machine -> locks(client, List.of("a", "b", "c")))),
+    LEADER_SELECTOR(members ->
+        SimulatedRecipesTest.contention(
+            members, (client, user) -> machine -> leadership(client, "user-" + user)));
 
     final IntFunction<SimulatedWorkload> users;
     final long[] found;
@@ -117,16 +113,15 @@ class SimulatedCoordinationTest {
             public CompletableFuture<QueueWorkload.Taken> take(ClientMachine machine) {
               return taker
                   .take()
-                  .thenApply(
-                      item -> {
-                        Long dueMs = due.get(new String(item, UTF_8));
-                        if (dueMs == null || machine.currentTimeMs() < dueMs) {
-                          machine.fail(
-                              "no item is taken before it is due",
-                              "due=" + dueMs + " now=" + machine.currentTimeMs());
-                        }
-                        return new QueueWorkload.Taken(item, true);
-                      });
+                  .thenApply(item -> {
+                    Long dueMs = due.get(new String(item, UTF_8));
+                    if (dueMs == null || machine.currentTimeMs() < dueMs) {
+                      machine.fail(
+                          "no item is taken before it is due",
+                          "due=" + dueMs + " now=" + machine.currentTimeMs());
+                    }
+                    return new QueueWorkload.Taken(item, true);
+                  });
             }
           };
         });
@@ -137,20 +132,18 @@ class SimulatedCoordinationTest {
     names.forEach(name -> locks.add(new Lock(client, LockWorkload.PATH + "/" + name)));
     CompletableFuture<MultiLock.Locks> acquiring = new MultiLock(client, locks).acquire();
     CompletableFuture<Held> granted = new CompletableFuture<>();
-    acquiring.whenComplete(
-        (held, failure) -> {
-          if (failure != null) {
-            granted.completeExceptionally(failure);
-          } else if (!granted.complete(held)) {
-            held.release();
-          }
-        });
-    granted.whenComplete(
-        (held, failure) -> {
-          if (granted.isCancelled()) {
-            acquiring.cancel(false);
-          }
-        });
+    acquiring.whenComplete((held, failure) -> {
+      if (failure != null) {
+        granted.completeExceptionally(failure);
+      } else if (!granted.complete(held)) {
+        held.release();
+      }
+    });
+    granted.whenComplete((held, failure) -> {
+      if (granted.isCancelled()) {
+        acquiring.cancel(false);
+      }
+    });
     return Acquisition.of(false, granted);
   }
 

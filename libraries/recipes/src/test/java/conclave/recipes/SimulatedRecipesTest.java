@@ -57,16 +57,15 @@ class SimulatedRecipesTest {
     CompletableFuture<Held> granted = new CompletableFuture<>();
     tries
         .apply(Duration.ofMillis(machine.random().nextInt(3) * 500L))
-        .whenComplete(
-            (held, failure) -> {
-              if (failure != null) {
-                granted.completeExceptionally(failure);
-              } else if (held.isEmpty()) {
-                granted.cancel(false);
-              } else if (!granted.complete(held.get())) {
-                held.get().release();
-              }
-            });
+        .whenComplete((held, failure) -> {
+          if (failure != null) {
+            granted.completeExceptionally(failure);
+          } else if (held.isEmpty()) {
+            granted.cancel(false);
+          } else if (!granted.complete(held.get())) {
+            held.get().release();
+          }
+        });
     return Acquisition.of(false, granted);
   }
 
@@ -139,14 +138,13 @@ class SimulatedRecipesTest {
           return machine -> {
             CompletableFuture<MultiLock.Locks> both = locks.acquire();
             CompletableFuture<Held> first = new CompletableFuture<>();
-            both.whenComplete(
-                (held, failure) -> {
-                  if (held == null) {
-                    first.completeExceptionally(failure);
-                  } else if (!first.complete(held.each().get(0))) {
-                    held.release();
-                  }
-                });
+            both.whenComplete((held, failure) -> {
+              if (held == null) {
+                first.completeExceptionally(failure);
+              } else if (!first.complete(held.each().get(0))) {
+                held.release();
+              }
+            });
             first.whenComplete((held, failure) -> both.cancel(false));
             return new Acquisition(
                 false,
@@ -199,14 +197,13 @@ class SimulatedRecipesTest {
         () ->
             delivery
                 .done()
-                .whenComplete(
-                    (done, failure) -> {
-                      if (failure != null) {
-                        dealt.completeExceptionally(failure);
-                      } else {
-                        dealt.complete(new QueueWorkload.Taken(delivery.item(), done));
-                      }
-                    }));
+                .whenComplete((done, failure) -> {
+                  if (failure != null) {
+                    dealt.completeExceptionally(failure);
+                  } else {
+                    dealt.complete(new QueueWorkload.Taken(delivery.item(), done));
+                  }
+                }));
     return dealt;
   }
 

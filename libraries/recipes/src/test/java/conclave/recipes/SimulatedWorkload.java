@@ -74,19 +74,17 @@ abstract class SimulatedWorkload implements Workload {
   @Override
   public void start(ClientMachine machine) {
     MachineClient.connect(machine, members, options(machine.random()))
-        .whenComplete(
-            (client, failure) -> {
-              if (client == null) {
-                later(machine, 1_000, () -> start(machine));
-                return;
-              }
-              user(machine).client = client;
-              machine.log(() -> "has session " + Long.toHexString(client.sessionId()));
-              client.onSession(
-                  event ->
-                      machine.log(() -> event.state() + " " + Long.toHexString(event.sessionId())));
-              later(machine, 10, () -> work(machine, client));
-            });
+        .whenComplete((client, failure) -> {
+          if (client == null) {
+            later(machine, 1_000, () -> start(machine));
+            return;
+          }
+          user(machine).client = client;
+          machine.log(() -> "has session " + Long.toHexString(client.sessionId()));
+          client.onSession(event ->
+              machine.log(() -> event.state() + " " + Long.toHexString(event.sessionId())));
+          later(machine, 10, () -> work(machine, client));
+        });
   }
 
   @Override

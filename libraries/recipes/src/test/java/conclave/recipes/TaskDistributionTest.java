@@ -88,12 +88,11 @@ class TaskDistributionTest extends RecipeTest {
     try (FrameRelay relay = new FrameRelay(RecipeTest::port);
         ConclaveClient fragile = Cuts.client(relay.connectString(), SESSION_MS)) {
       relay.cutAtNext(OpCode.CREATE2, FrameRelay.Where.BEFORE_THE_CLIENT, false);
-      relay.beforeEach(
-          op -> {
-            if (op != OpCode.CREATE2) {
-              await().atMost(SOON).until(() -> work.finished().join().size() == 1);
-            }
-          });
+      relay.beforeEach(op -> {
+        if (op != OpCode.CREATE2) {
+          await().atMost(SOON).until(() -> work.finished().join().size() == 1);
+        }
+      });
       Task task = soon(new TaskDistribution(fragile, path).submit(bytes("a")));
       assertThat(soon(task.result())).isInstanceOf(TaskResult.Done.class);
       assertThat(soon(work.pending())).isEmpty();

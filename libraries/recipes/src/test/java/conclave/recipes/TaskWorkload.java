@@ -65,13 +65,12 @@ final class TaskWorkload extends SimulatedWorkload {
         };
     tasks
         .work("w-" + workers++, 1 + machine.random().nextInt(3), pool, job -> run(machine, job))
-        .whenComplete(
-            (worker, failure) -> {
-              mustSucceed(machine, client, failure);
-              if (worker != null) {
-                later(machine, 20_000, () -> replace(machine, client, tasks, worker));
-              }
-            });
+        .whenComplete((worker, failure) -> {
+          mustSucceed(machine, client, failure);
+          if (worker != null) {
+            later(machine, 20_000, () -> replace(machine, client, tasks, worker));
+          }
+        });
   }
 
   private void replace(
@@ -82,11 +81,10 @@ final class TaskWorkload extends SimulatedWorkload {
     int limitMs = machine.random().nextInt(2_000);
     machine.log(() -> "stops " + worker.id() + " within " + limitMs + " ms");
     (limitMs < 500 ? worker.leave() : worker.stop(Duration.ofMillis(limitMs)))
-        .whenComplete(
-            (stopped, failure) -> {
-              mustSucceed(machine, client, failure);
-              later(machine, 500, () -> startWorker(machine, client, tasks));
-            });
+        .whenComplete((stopped, failure) -> {
+          mustSucceed(machine, client, failure);
+          later(machine, 500, () -> startWorker(machine, client, tasks));
+        });
   }
 
   private CompletableFuture<byte[]> run(ClientMachine machine, Job job) {
@@ -113,34 +111,32 @@ final class TaskWorkload extends SimulatedWorkload {
     }
     tasks
         .submit(("payload-" + submitted++).getBytes(UTF_8))
-        .whenComplete(
-            (task, failure) -> {
-              mustSucceed(machine, client, failure);
-              if (task != null) {
-                unfinished.add(task.name());
-                user(machine).doneAfterFaults += isHealed() ? 1 : 0;
-                awaitResult(machine, client, task);
-                later(machine, 2_000, () -> submit(machine, client, tasks));
-              }
-            });
+        .whenComplete((task, failure) -> {
+          mustSucceed(machine, client, failure);
+          if (task != null) {
+            unfinished.add(task.name());
+            user(machine).doneAfterFaults += isHealed() ? 1 : 0;
+            awaitResult(machine, client, task);
+            later(machine, 2_000, () -> submit(machine, client, tasks));
+          }
+        });
   }
 
   private void awaitResult(ClientMachine machine, ConclaveClient client, Task task) {
     task.result()
-        .whenComplete(
-            (result, failure) -> {
-              mustSucceed(machine, client, failure);
-              if (result instanceof TaskResult.Done done) {
-                String by = new String(done.data(), UTF_8);
-                if (!by.startsWith(task.name())
-                    || !results.computeIfAbsent(task.name(), first -> by).equals(by)) {
-                  machine.fail("a task has one result", task.name() + ": " + by);
-                }
-                unfinished.remove(task.name());
-              } else if (result != null) {
-                machine.fail("only its handler can fail a task", task.name() + ": " + result);
-              }
-            });
+        .whenComplete((result, failure) -> {
+          mustSucceed(machine, client, failure);
+          if (result instanceof TaskResult.Done done) {
+            String by = new String(done.data(), UTF_8);
+            if (!by.startsWith(task.name())
+                || !results.computeIfAbsent(task.name(), first -> by).equals(by)) {
+              machine.fail("a task has one result", task.name() + ": " + by);
+            }
+            unfinished.remove(task.name());
+          } else if (result != null) {
+            machine.fail("only its handler can fail a task", task.name() + ": " + result);
+          }
+        });
   }
 
   @Override

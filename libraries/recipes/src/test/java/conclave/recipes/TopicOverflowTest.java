@@ -33,10 +33,9 @@ class TopicOverflowTest {
     void awaitRange(int first, int end) {
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () ->
-                  assertThat(messages.stream().map(it -> (int) it.data()[0]).distinct())
-                      .containsExactlyElementsOf(IntStream.range(first, end).boxed().toList()));
+          .untilAsserted(() ->
+              assertThat(messages.stream().map(it -> (int) it.data()[0]).distinct())
+                  .containsExactlyElementsOf(IntStream.range(first, end).boxed().toList()));
       assertThat(messages).allMatch(it -> it.number() == 2_147_483_640L + it.data()[0]);
     }
   }

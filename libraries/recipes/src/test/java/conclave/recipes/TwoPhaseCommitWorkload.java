@@ -96,21 +96,20 @@ final class TwoPhaseCommitWorkload extends SimulatedWorkload {
     Duration within = Duration.ofMillis(500 + machine.random().nextInt(4_000));
     recipe
         .propose(client, String.join(",", names).getBytes(UTF_8), names, within)
-        .whenComplete(
-            (decision, failure) ->
-                guarded(
-                    machine,
-                    () -> {
-                      if (decision != null) {
-                        proposed++;
-                        sees(machine, decision.id(), decision.isCommitted(), names);
-                        if (isHealed()) {
-                          user(machine).doneAfterFaults++;
-                        }
-                      } else if (!client.isEnded()) {
-                        failed(machine, "proposals don't fail", failure);
-                      }
-                    }));
+        .whenComplete((decision, failure) ->
+            guarded(
+                machine,
+                () -> {
+                  if (decision != null) {
+                    proposed++;
+                    sees(machine, decision.id(), decision.isCommitted(), names);
+                    if (isHealed()) {
+                      user(machine).doneAfterFaults++;
+                    }
+                  } else if (!client.isEnded()) {
+                    failed(machine, "proposals don't fail", failure);
+                  }
+                }));
     if (machine.random().nextInt(4) == 0) {
       new TwoPhaseCommit(client, PATH)
           .recover()

@@ -45,11 +45,10 @@ class WrongCoordinationTest {
                 (client, path) ->
                     client
                         .existsAndWatch(path)
-                        .thenCompose(
-                            watched ->
-                                watched.value().isEmpty()
-                                    ? CompletableFuture.completedFuture(null)
-                                    : watched.event().handle((event, failure) -> null))
+                        .thenCompose(watched ->
+                            watched.value().isEmpty()
+                                ? CompletableFuture.completedFuture(null)
+                                : watched.event().handle((event, failure) -> null))
                         .handle((passed, failure) -> null))),
     /** The barrier counts as removed when a lagging server doesn't show it yet. */
     TRUSTS_LAGGING_SERVER(
@@ -217,15 +216,14 @@ class WrongCoordinationTest {
     public CompletionStage<Boolean> prepare(String id, byte[] proposal) {
       return participant
           .prepare(id, proposal)
-          .whenComplete(
-              (yes, failure) ->
-                  client.schedule(
-                      () -> {
-                        if (!told.contains(id)) {
-                          participant.abort(id, proposal);
-                        }
-                      },
-                      PATIENCE));
+          .whenComplete((yes, failure) ->
+              client.schedule(
+                  () -> {
+                    if (!told.contains(id)) {
+                      participant.abort(id, proposal);
+                    }
+                  },
+                  PATIENCE));
     }
 
     @Override
@@ -246,59 +244,53 @@ class WrongCoordinationTest {
       ConclaveClient client, String path, byte[] data, CompletableFuture<Start> result) {
     String mine = "member-" + client.runtime().newUuid();
     RecipeCalls.untilAnswered(client, () -> client.ensurePath(path))
-        .thenCompose(
-            made ->
-                RecipeCalls.untilAnswered(
-                    client,
-                    () -> client.create(Paths.child(path, mine), data, CreateMode.PERSISTENT)))
-        .whenComplete(
-            (made, failure) -> {
-              if (failure == null) {
-                look(client, path, mine, result);
-              } else {
-                result.completeExceptionally(failure);
-              }
-            });
+        .thenCompose(made ->
+            RecipeCalls.untilAnswered(
+                client, () -> client.create(Paths.child(path, mine), data, CreateMode.PERSISTENT)))
+        .whenComplete((made, failure) -> {
+          if (failure == null) {
+            look(client, path, mine, result);
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
     return result;
   }
 
   private static void look(
       ConclaveClient client, String path, String mine, CompletableFuture<Start> result) {
     RecipeCalls.untilAnswered(client, () -> client.getChildren(path))
-        .whenComplete(
-            (outcome, failure) -> {
-              if (failure != null) {
-                result.completeExceptionally(failure);
-                return;
-              }
-              List<String> names =
-                  outcome.value().map(Children::names).orElse(List.of()).stream()
-                      .sorted()
-                      .limit(GatheringQueueWorkload.SIZE)
-                      .toList();
-              if (names.size() < GatheringQueueWorkload.SIZE) {
-                client.schedule(() -> look(client, path, mine, result), Duration.ofMillis(100));
-                return;
-              }
-              List<CompletableFuture<byte[]>> all = new ArrayList<>();
-              for (String name : names) {
-                all.add(
-                    RecipeCalls.untilAnswered(client, () -> client.getData(Paths.child(path, name)))
-                        .thenApply(found -> found.orThrow().data()));
-              }
-              CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-                  .whenComplete(
-                      (read, lost) -> {
-                        if (lost == null) {
-                          result.complete(
-                              new Start(
-                                  all.stream().map(CompletableFuture::join).toList(),
-                                  names.indexOf(mine)));
-                        } else {
-                          result.completeExceptionally(lost);
-                        }
-                      });
-            });
+        .whenComplete((outcome, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(failure);
+            return;
+          }
+          List<String> names =
+              outcome.value().map(Children::names).orElse(List.of()).stream()
+                  .sorted()
+                  .limit(GatheringQueueWorkload.SIZE)
+                  .toList();
+          if (names.size() < GatheringQueueWorkload.SIZE) {
+            client.schedule(() -> look(client, path, mine, result), Duration.ofMillis(100));
+            return;
+          }
+          List<CompletableFuture<byte[]>> all = new ArrayList<>();
+          for (String name : names) {
+            all.add(
+                RecipeCalls.untilAnswered(client, () -> client.getData(Paths.child(path, name)))
+                    .thenApply(found -> found.orThrow().data()));
+          }
+          CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+              .whenComplete((read, lost) -> {
+                if (lost == null) {
+                  result.complete(
+                      new Start(
+                          all.stream().map(CompletableFuture::join).toList(), names.indexOf(mine)));
+                } else {
+                  result.completeExceptionally(lost);
+                }
+              });
+        });
   }
 
   /**
@@ -316,11 +308,10 @@ class WrongCoordinationTest {
                     .setData(path + "/values/setting", value.getBytes(UTF_8), -1)
                     .create(path + "/history/setting/v-", entry, CreateMode.PERSISTENT_SEQUENTIAL)
                     .commit())
-        .thenCompose(
-            outcome ->
-                outcome instanceof TransactionOutcome.Committed done
-                    ? CompletableFuture.completedFuture(revision(done, value))
-                    : makeRoom(client).thenCompose(made -> setBlindly(client, value)));
+        .thenCompose(outcome ->
+            outcome instanceof TransactionOutcome.Committed done
+                ? CompletableFuture.completedFuture(revision(done, value))
+                : makeRoom(client).thenCompose(made -> setBlindly(client, value)));
   }
 
   private static CompletableFuture<?> makeRoom(ConclaveClient client) {

@@ -42,11 +42,8 @@ class WrongRecipesTest {
                     SimulatedRecipesTest.lock(
                         new Lock(
                             client,
-                            queue(
-                                (contenders, own) ->
-                                    own == 0
-                                        ? Verdict.GO
-                                        : new Verdict.Behind(contenders.get(0))))))),
+                            queue((contenders, own) ->
+                                own == 0 ? Verdict.GO : new Verdict.Behind(contenders.get(0))))))),
     /** The second contender doesn't wait. */
     GRANTS_TWO(
         1,
@@ -57,11 +54,10 @@ class WrongRecipesTest {
                     SimulatedRecipesTest.lock(
                         new Lock(
                             client,
-                            queue(
-                                (contenders, own) ->
-                                    own <= 1
-                                        ? Verdict.GO
-                                        : new Verdict.Behind(contenders.get(own - 1))))))),
+                            queue((contenders, own) ->
+                                own <= 1
+                                    ? Verdict.GO
+                                    : new Verdict.Behind(contenders.get(own - 1))))))),
     /** The holder ignores the loss of its session. */
     IGNORES_SESSION_LOSS(
         26,
@@ -73,20 +69,18 @@ class WrongRecipesTest {
                   return machine -> {
                     CompletableFuture<Held> granted = lock.acquire();
                     CompletableFuture<Held> careless = new CompletableFuture<>();
-                    granted.whenComplete(
-                        (held, failure) -> {
-                          if (held == null) {
-                            careless.completeExceptionally(failure);
-                          } else if (!careless.complete(new Careless(held))) {
-                            held.release();
-                          }
-                        });
-                    careless.whenComplete(
-                        (held, failure) -> {
-                          if (careless.isCancelled()) {
-                            granted.cancel(false);
-                          }
-                        });
+                    granted.whenComplete((held, failure) -> {
+                      if (held == null) {
+                        careless.completeExceptionally(failure);
+                      } else if (!careless.complete(new Careless(held))) {
+                        held.release();
+                      }
+                    });
+                    careless.whenComplete((held, failure) -> {
+                      if (careless.isCancelled()) {
+                        granted.cancel(false);
+                      }
+                    });
                     return Acquisition.of(false, careless);
                   };
                 })),
@@ -231,20 +225,17 @@ class WrongRecipesTest {
     String path = LockWorkload.PATH + "/_c_" + bound.runtime().newUuid() + "-lock-";
     return bound
         .create(path, null, CreateMode.EPHEMERAL_SEQUENTIAL, Acl.OPEN)
-        .handle(
-            (outcome, failure) -> {
-              if (outcome instanceof Outcome.Done<Created> done) {
-                return CompletableFuture.completedFuture(done.result());
-              }
-              if (outcome != null) {
-                return bound
-                    .ensureContainer(LockWorkload.PATH)
-                    .thenCompose(made -> makeBlindly(bound));
-              }
-              return ConclaveException.causeOf(failure) instanceof SessionEndedException
-                  ? CompletableFuture.<Created>failedFuture(failure)
-                  : makeBlindly(bound);
-            })
+        .handle((outcome, failure) -> {
+          if (outcome instanceof Outcome.Done<Created> done) {
+            return CompletableFuture.completedFuture(done.result());
+          }
+          if (outcome != null) {
+            return bound.ensureContainer(LockWorkload.PATH).thenCompose(made -> makeBlindly(bound));
+          }
+          return ConclaveException.causeOf(failure) instanceof SessionEndedException
+              ? CompletableFuture.<Created>failedFuture(failure)
+              : makeBlindly(bound);
+        })
         .thenCompose(next -> next);
   }
 
@@ -257,28 +248,26 @@ class WrongRecipesTest {
     Runnable again = () -> client.schedule(() -> addBlindly(client, sum), Duration.ofMillis(20));
     client
         .getData(CounterWorkload.PATH)
-        .whenComplete(
-            (read, failure) -> {
-              if (read == null) {
-                again.run();
-              } else if (read instanceof Outcome.Done<Node> done) {
-                long next = number(done.result().data()) + 1;
-                client
-                    .setData(CounterWorkload.PATH, bytes(next), done.result().stat().version())
-                    .whenComplete(
-                        (set, lost) -> {
-                          if (set instanceof Outcome.Done<?>) {
-                            sum.complete(next);
-                          } else {
-                            again.run();
-                          }
-                        });
-              } else {
-                client
-                    .create(CounterWorkload.PATH, bytes(0), CreateMode.PERSISTENT)
-                    .whenComplete((made, lost) -> again.run());
-              }
-            });
+        .whenComplete((read, failure) -> {
+          if (read == null) {
+            again.run();
+          } else if (read instanceof Outcome.Done<Node> done) {
+            long next = number(done.result().data()) + 1;
+            client
+                .setData(CounterWorkload.PATH, bytes(next), done.result().stat().version())
+                .whenComplete((set, lost) -> {
+                  if (set instanceof Outcome.Done<?>) {
+                    sum.complete(next);
+                  } else {
+                    again.run();
+                  }
+                });
+          } else {
+            client
+                .create(CounterWorkload.PATH, bytes(0), CreateMode.PERSISTENT)
+                .whenComplete((made, lost) -> again.run());
+          }
+        });
     return sum;
   }
 
@@ -286,23 +275,21 @@ class WrongRecipesTest {
       ConclaveClient client, CompletableFuture<Long> sum) {
     client
         .getData(CounterWorkload.PATH)
-        .thenCompose(
-            read -> {
-              byte[] data = read.value().map(Node::data).orElse(null);
-              long next = (data == null ? 0 : number(data)) + 1;
-              return (data == null
-                      ? client.create(CounterWorkload.PATH, bytes(next), CreateMode.PERSISTENT)
-                      : client.setData(CounterWorkload.PATH, bytes(next), -1))
-                  .thenApply(done -> next);
-            })
-        .whenComplete(
-            (next, failure) -> {
-              if (next != null) {
-                sum.complete(next);
-              } else {
-                sum.completeExceptionally(failure);
-              }
-            });
+        .thenCompose(read -> {
+          byte[] data = read.value().map(Node::data).orElse(null);
+          long next = (data == null ? 0 : number(data)) + 1;
+          return (data == null
+                  ? client.create(CounterWorkload.PATH, bytes(next), CreateMode.PERSISTENT)
+                  : client.setData(CounterWorkload.PATH, bytes(next), -1))
+              .thenApply(done -> next);
+        })
+        .whenComplete((next, failure) -> {
+          if (next != null) {
+            sum.complete(next);
+          } else {
+            sum.completeExceptionally(failure);
+          }
+        });
     return sum;
   }
 
@@ -323,33 +310,29 @@ class WrongRecipesTest {
     Runnable again = () -> client.schedule(() -> takeBlindly(client, taken), Duration.ofMillis(50));
     client
         .getChildren(QueueWorkload.PATH)
-        .whenComplete(
-            (children, failure) -> {
-              List<String> names =
-                  children == null
-                      ? List.of()
-                      : children.value().map(all -> all.names()).orElse(List.of());
-              if (names.isEmpty()) {
-                again.run();
-                return;
-              }
-              String first =
-                  Paths.child(QueueWorkload.PATH, names.stream().sorted().toList().get(0));
-              client
-                  .getData(first)
-                  .whenComplete(
-                      (read, lost) -> {
-                        if (read instanceof Outcome.Done<Node> done) {
-                          // Ignores whether this client or another one has deleted the item.
-                          client
-                              .delete(first, -1)
-                              .whenComplete(
-                                  (gone, nothing) -> taken.complete(done.result().data()));
-                        } else {
-                          again.run();
-                        }
-                      });
-            });
+        .whenComplete((children, failure) -> {
+          List<String> names =
+              children == null
+                  ? List.of()
+                  : children.value().map(all -> all.names()).orElse(List.of());
+          if (names.isEmpty()) {
+            again.run();
+            return;
+          }
+          String first = Paths.child(QueueWorkload.PATH, names.stream().sorted().toList().get(0));
+          client
+              .getData(first)
+              .whenComplete((read, lost) -> {
+                if (read instanceof Outcome.Done<Node> done) {
+                  // Ignores whether this client or another one has deleted the item.
+                  client
+                      .delete(first, -1)
+                      .whenComplete((gone, nothing) -> taken.complete(done.result().data()));
+                } else {
+                  again.run();
+                }
+              });
+        });
     return taken;
   }
 

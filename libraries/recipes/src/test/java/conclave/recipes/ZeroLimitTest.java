@@ -127,12 +127,11 @@ class ZeroLimitTest extends RecipeTest {
         ConclaveClient refused = Cuts.client(network.connectString(), SESSION_MS)) {
       CompletableFuture<CompletableFuture<?>> result = new CompletableFuture<>();
       List<Boolean> doneBeforeDeletion = new CopyOnWriteArrayList<>();
-      network.beforeEach(
-          op -> {
-            if (op == OpCode.DELETE) {
-              doneBeforeDeletion.add(result.join().isDone());
-            }
-          });
+      network.beforeEach(op -> {
+        if (op == OpCode.DELETE) {
+          doneBeforeDeletion.add(result.join().isDone());
+        }
+      });
       result.complete(call.run(refused, path, Duration.ZERO));
       assertThat(soon(result.join())).isIn(false, Optional.empty());
       assertThat(soon(refused.getEphemerals("/"))).isEmpty();

@@ -53,11 +53,10 @@ final class EtcdEndpoint {
   }
 
   private ConclaveServer openAt(ConclaveServer server, int chosen) throws IOException {
-    TestServer.inDaemonThread(
-        () -> {
-          server.openEtcdPort(new ServerConfig.Listener(HOST, chosen));
-          return server;
-        });
+    TestServer.inDaemonThread(() -> {
+      server.openEtcdPort(new ServerConfig.Listener(HOST, chosen));
+      return server;
+    });
     port = chosen;
     return server;
   }

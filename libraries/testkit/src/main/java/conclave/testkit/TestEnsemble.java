@@ -261,11 +261,10 @@ public final class TestEnsemble implements AutoCloseable {
   /** The current leader's id, if there is one that serves clients. */
   public OptionalLong currentLeader() {
     return running.entrySet().stream()
-        .filter(
-            member -> {
-              RoleView role = member.getValue().role();
-              return role.role() == RoleView.Kind.LEADING && role.serving() != Serving.NONE;
-            })
+        .filter(member -> {
+          RoleView role = member.getValue().role();
+          return role.role() == RoleView.Kind.LEADING && role.serving() != Serving.NONE;
+        })
         .mapToLong(member -> member.getKey())
         .findFirst();
   }

@@ -52,13 +52,12 @@ class ConnectionFloodTest {
         int threads = 4;
         for (int i = 0; i < threads; i++) {
           floods.add(
-              pool.submit(
-                  () -> {
-                    for (int n = 0; n < connections / threads; n++) {
-                      comeAndGo(server, n % 8);
-                    }
-                    return null;
-                  }));
+              pool.submit(() -> {
+                for (int n = 0; n < connections / threads; n++) {
+                  comeAndGo(server, n % 8);
+                }
+                return null;
+              }));
         }
         for (Future<?> flood : floods) {
           while (!flood.isDone()) {

@@ -115,10 +115,9 @@ class HttpPortsTest {
   @Test
   void portInUseStopsTheServerOnlyIfItIsConfigured() throws Exception {
     try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      assertThatThrownBy(
-              () ->
-                  TestServer.start(
-                      "admin.serverAddress=127.0.0.1", "admin.serverPort=" + taken.getLocalPort()))
+      assertThatThrownBy(() ->
+              TestServer.start(
+                  "admin.serverAddress=127.0.0.1", "admin.serverPort=" + taken.getLocalPort()))
           .isInstanceOf(UncheckedIOException.class)
           .hasCauseInstanceOf(BindException.class)
           .hasMessageContaining(Integer.toString(taken.getLocalPort()));

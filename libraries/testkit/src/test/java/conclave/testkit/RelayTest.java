@@ -19,11 +19,10 @@ class RelayTest {
     AtomicReference<Relay> relay = new AtomicReference<>();
     try (ServerSocket server = new ServerSocket(0, 1, loopback)) {
       relay.set(
-          Relay.to(
-              () -> {
-                relay.get().refuse();
-                return server.getLocalPort();
-              }));
+          Relay.to(() -> {
+            relay.get().refuse();
+            return server.getLocalPort();
+          }));
       int port = URI.create("tcp://" + relay.get().connectString()).getPort();
       try (Relay refusing = relay.get();
           Socket client = new Socket(loopback, port)) {

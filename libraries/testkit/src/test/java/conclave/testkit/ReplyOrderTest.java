@@ -95,14 +95,13 @@ class ReplyOrderTest {
         long seed = 20_000L * loops + i;
         String home = "/c" + i;
         clients.add(
-            pool.submit(
-                () -> {
-                  try (RawClient client = RawClient.connect(server.port())) {
-                    new Interleaving(client, home, seed).run(40);
-                  } catch (Exception | AssertionError e) {
-                    throw new AssertionError("seed=" + seed + ": " + e.getMessage(), e);
-                  }
-                }));
+            pool.submit(() -> {
+              try (RawClient client = RawClient.connect(server.port())) {
+                new Interleaving(client, home, seed).run(40);
+              } catch (Exception | AssertionError e) {
+                throw new AssertionError("seed=" + seed + ": " + e.getMessage(), e);
+              }
+            }));
       }
       for (Future<?> client : clients) {
         client.get();

@@ -289,11 +289,10 @@ class RestoreTest {
         List<Request> many =
             Stream.iterate(0, i -> i + 1)
                 .limit(5000)
-                .map(
-                    i ->
-                        i % 2 == 0
-                            ? ephemeral("/e" + i)
-                            : ReplyOrderTest.create("/p" + i, new byte[10]))
+                .map(i ->
+                    i % 2 == 0
+                        ? ephemeral("/e" + i)
+                        : ReplyOrderTest.create("/p" + i, new byte[10]))
                 .toList();
         client.sendBytes(RawClient.frames(1, many));
         lastZxid(restore(server, snapshot));

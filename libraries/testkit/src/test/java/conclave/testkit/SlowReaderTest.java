@@ -43,12 +43,11 @@ class SlowReaderTest {
       slow.sendBytes(RawClient.frames(1, requests));
       // Further writes and reads must not accumulate either.
       Future<?> more =
-          pool.submit(
-              () -> {
-                slow.sendBytes(RawClient.frame(count + 1, new Request.Sync("/")));
-                slow.sendBytes(RawClient.frames(count + 2, requests));
-                return null;
-              });
+          pool.submit(() -> {
+            slow.sendBytes(RawClient.frame(count + 1, new Request.Sync("/")));
+            slow.sendBytes(RawClient.frames(count + 2, requests));
+            return null;
+          });
       long most = 0;
       for (int i = 0; i < 300; i++) {
         quick.ok(new Request.SetData("/", new byte[i], -1));

@@ -45,11 +45,10 @@ class SnapshotLoadTest {
         for (int i = 0; i < 4; i++) {
           Random random = new Random(10L * round + i);
           writers.add(
-              pool.submit(
-                  () -> {
-                    change(server, random);
-                    return null;
-                  }));
+              pool.submit(() -> {
+                change(server, random);
+                return null;
+              }));
         }
         for (Future<?> writer : writers) {
           writer.get();

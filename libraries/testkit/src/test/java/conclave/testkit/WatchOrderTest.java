@@ -43,11 +43,10 @@ class WatchOrderTest {
       for (int i = 0; i < 3; i++) {
         Random random = new Random(100L * loops + i);
         writers.add(
-            pool.submit(
-                () -> {
-                  write(server, random, done);
-                  return null;
-                }));
+            pool.submit(() -> {
+              write(server, random, done);
+              return null;
+            }));
       }
       List<Future<Integer>> readers = new ArrayList<>();
       for (int i = 0; i < 4; i++) {

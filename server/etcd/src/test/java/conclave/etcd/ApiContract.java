@@ -172,16 +172,15 @@ abstract class ApiContract extends KeyspaceContract {
 
   private static List<String> texts(WatchResponse response) {
     return response.getEventsList().stream()
-        .map(
-            event ->
-                event.getType()
-                    + " "
-                    + event.getKv().getKey().toStringUtf8()
-                    + "="
-                    + event.getKv().getValue().toStringUtf8()
-                    + (event.hasPrevKv()
-                        ? " before=" + event.getPrevKv().getValue().toStringUtf8()
-                        : ""))
+        .map(event ->
+            event.getType()
+                + " "
+                + event.getKv().getKey().toStringUtf8()
+                + "="
+                + event.getKv().getValue().toStringUtf8()
+                + (event.hasPrevKv()
+                    ? " before=" + event.getPrevKv().getValue().toStringUtf8()
+                    : ""))
         .toList();
   }
 

@@ -191,12 +191,11 @@ class ConclaveAuthTest extends AuthContract {
       for (String other : new String[] {"x", "..", "cm9vdA.", token + "A", token.substring(1)}) {
         assertThatThrownBy(() -> count(client, other)).hasMessage(invalid);
       }
-      assertThatThrownBy(
-              () ->
-                  client.call(
-                      "Lease/LeaseLeases",
-                      LeaseLeasesRequest.getDefaultInstance(),
-                      LeaseLeasesResponse.getDefaultInstance()))
+      assertThatThrownBy(() ->
+              client.call(
+                  "Lease/LeaseLeases",
+                  LeaseLeasesRequest.getDefaultInstance(),
+                  LeaseLeasesResponse.getDefaultInstance()))
           .hasMessage("INVALID_ARGUMENT: etcdserver: user name is empty");
       Metadata headers = new Metadata();
       headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);

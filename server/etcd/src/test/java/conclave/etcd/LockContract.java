@@ -127,11 +127,9 @@ abstract class LockContract extends ApiContract {
     run(new Request.LeaseGrant(7, 1_000));
     run(new Request.LeaseGrant(8, 1_000));
     LeaderRequest name = LeaderRequest.newBuilder().setName(NAME).build();
-    assertThatThrownBy(
-            () ->
-                client()
-                    .call(
-                        "v3electionpb.Election/Leader", name, LeaderResponse.getDefaultInstance()))
+    assertThatThrownBy(() ->
+            client()
+                .call("v3electionpb.Election/Leader", name, LeaderResponse.getDefaultInstance()))
         .hasMessage("UNKNOWN: election: no leader");
     try (ApiClient.Stream<LeaderResponse> observer =
         client().open("v3electionpb.Election/Observe", LeaderResponse.getDefaultInstance())) {

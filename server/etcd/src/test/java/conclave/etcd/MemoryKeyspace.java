@@ -83,24 +83,26 @@ public final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
 
   /** Makes changes of which listeners see only the result. */
   public void executeTogether(Request... requests) {
-    ask(() -> {
-          for (Request request : requests) {
-            keyspace =
-                keyspace.evaluate(request, Limits.DEFAULT, System.currentTimeMillis()).next();
-          }
-          listeners.forEach(listener -> listener.accept(keyspace));
-          return keyspace;
-        })
+    ask(
+            () -> {
+              for (Request request : requests) {
+                keyspace =
+                    keyspace.evaluate(request, Limits.DEFAULT, System.currentTimeMillis()).next();
+              }
+              listeners.forEach(listener -> listener.accept(keyspace));
+              return keyspace;
+            })
         .toCompletableFuture()
         .join();
   }
 
   /** Releases the keys until the next change, as a server does that loads another state. */
   public void release() {
-    ask(() -> {
-          listeners.forEach(listener -> listener.accept(keyspace.released()));
-          return keyspace;
-        })
+    ask(
+            () -> {
+              listeners.forEach(listener -> listener.accept(keyspace.released()));
+              return keyspace;
+            })
         .toCompletableFuture()
         .join();
   }
@@ -148,11 +150,10 @@ public final class MemoryKeyspace implements KeyspaceService, AutoCloseable {
     if (held != null) {
       return hold(held);
     }
-    return ask(
-        () -> {
-          Lease kept = expiry.keepAlive(lease, nowMs());
-          return kept == null ? 0 : kept.ttlSeconds();
-        });
+    return ask(() -> {
+      Lease kept = expiry.keepAlive(lease, nowMs());
+      return kept == null ? 0 : kept.ttlSeconds();
+    });
   }
 
   @Override

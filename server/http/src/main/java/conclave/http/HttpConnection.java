@@ -190,15 +190,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     if (!sent.isDone() || !keepAlive) {
       ctx.channel().config().setAutoRead(false);
     }
-    sent.addListener(
-        done -> {
-          if (keepAlive && !isStopping && done.isSuccess()) {
-            current = null;
-            ctx.channel().config().setAutoRead(true);
-          } else {
-            ctx.close();
-          }
-        });
+    sent.addListener(done -> {
+      if (keepAlive && !isStopping && done.isSuccess()) {
+        current = null;
+        ctx.channel().config().setAutoRead(true);
+      } else {
+        ctx.close();
+      }
+    });
   }
 
   boolean isStopping() {

@@ -138,11 +138,10 @@ final class RequestTimer extends ChannelInboundHandlerAdapter {
                 (Runnable) ctx::close,
                 limitNanos + answerBytes * NANOS_PER_BYTE,
                 TimeUnit.NANOSECONDS);
-    sent.addListener(
-        done -> {
-          end.cancel(false);
-          answered();
-        });
+    sent.addListener(done -> {
+      end.cancel(false);
+      answered();
+    });
   }
 
   private void answered() {

@@ -80,11 +80,8 @@ record ReleaseHost(
     ServerConfig.Ensemble ensemble = status.config().ensemble();
     LeaderFigures leader = replica.leaderFigures();
     Set<Long> connected = new HashSet<>(ensemble.servers().keySet());
-    connected.removeIf(
-        id ->
-            id == role.leader()
-                ? leader != null || !ensemble.leaderServes()
-                : !peers.isLocated(id));
+    connected.removeIf(id ->
+        id == role.leader() ? leader != null || !ensemble.leaderServes() : !peers.isLocated(id));
     connected.removeAll(replica.downMembers());
     int heard =
         leader == null

@@ -141,11 +141,10 @@ class ClientMemoryTest {
     Awaitility.await()
         .pollInterval(Duration.ofMillis(50))
         .atMost(Duration.ofSeconds(60))
-        .until(
-            () -> {
-              reconnectWithManyWatches(greedy);
-              return observer.call(new Request.Exists("/lock", false)).error() != 0;
-            });
+        .until(() -> {
+          reconnectWithManyWatches(greedy);
+          return observer.call(new Request.Exists("/lock", false)).error() != 0;
+        });
     assertThat(observer.call(new Request.Exists("/lock", false)).error())
         .isEqualTo(ErrorCode.NO_NODE.code());
   }
@@ -193,17 +192,16 @@ class ClientMemoryTest {
     List<RawClient> senders = List.of(connect(), connect(), connect());
     for (RawClient client : senders) {
       Thread sender =
-          new Thread(
-              () -> {
-                try {
-                  for (int i = 0; i < requests; i++) {
-                    client.send(i, OpCode.SET_DATA.code(), writer -> setRoot(writer, 60_000));
-                    client.send(i, OpCode.EXISTS.code(), writer -> exists(writer, 5_000));
-                  }
-                } catch (IOException e) {
-                  // Reading below detects the closed connection.
-                }
-              });
+          new Thread(() -> {
+            try {
+              for (int i = 0; i < requests; i++) {
+                client.send(i, OpCode.SET_DATA.code(), writer -> setRoot(writer, 60_000));
+                client.send(i, OpCode.EXISTS.code(), writer -> exists(writer, 5_000));
+              }
+            } catch (IOException e) {
+              // Reading below detects the closed connection.
+            }
+          });
       sender.start();
     }
     for (RawClient client : senders) {

@@ -225,16 +225,15 @@ class ServerMetricsTest {
     try (RawClient client = RawClient.connect(server.clientPort())) {
       watch(client, "/before", 5_000);
       Thread setting =
-          new Thread(
-              () -> {
-                try {
-                  for (int round = 0; !over.get(); round++) {
-                    watch(client, "/meanwhile" + round + "-", 100);
-                  }
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
-                }
-              });
+          new Thread(() -> {
+            try {
+              for (int round = 0; !over.get(); round++) {
+                watch(client, "/meanwhile" + round + "-", 100);
+              }
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          });
       setting.start();
       try {
         for (int i = 0; i < 200; i++) {

@@ -172,9 +172,8 @@ class TenantsTest {
 
   private void awaitInTenants(String text) {
     Awaitility.await()
-        .until(
-            () ->
-                get(server.adminPort(), "/commands/tenants").replaceAll("\\s", "").contains(text));
+        .until(() ->
+            get(server.adminPort(), "/commands/tenants").replaceAll("\\s", "").contains(text));
   }
 
   private static int delete(RawClient client, String path) throws IOException {
@@ -199,10 +198,9 @@ class TenantsTest {
       try (RawClient one = greedy();
           RawClient another = greedy()) {
         Awaitility.await()
-            .until(
-                () ->
-                    get(server.metricsPort(), "/metrics")
-                        .contains("tenant_sessions{tenant=\"ip:127.0.0.2\"} 2.0"));
+            .until(() ->
+                get(server.metricsPort(), "/metrics")
+                    .contains("tenant_sessions{tenant=\"ip:127.0.0.2\"} 2.0"));
         assertThat(create(one, "/a", "", CreateMode.EPHEMERAL)).isZero();
         assertThat(create(another, "/a", "", CreateMode.EPHEMERAL))
             .isEqualTo(ErrorCode.NODE_EXISTS.code());

@@ -88,9 +88,8 @@ final class AccessTable {
       Stream.concat(
               Stream.of("/live", "/ready", "/commands"),
               adminCommands.stream().map(name -> "/commands/" + name))
-          .forEach(
-              path ->
-                  entries.put(scheme + " " + path, () -> page(scheme, ensemble.adminPort, path)));
+          .forEach(path ->
+              entries.put(scheme + " " + path, () -> page(scheme, ensemble.adminPort, path)));
     }
     for (int port : List.of(ensemble.quorumPort, ensemble.electionPort)) {
       entries.put(

@@ -73,11 +73,10 @@ final class AdminFields {
       node.forEach(item -> collect(item, path + "[]", into));
     }
     node.fieldNames()
-        .forEachRemaining(
-            field -> {
-              String name = field.matches("-?\\d+|/.*") ? "#" : field;
-              collect(node.get(field), path.isEmpty() ? name : path + "." + name, into);
-            });
+        .forEachRemaining(field -> {
+          String name = field.matches("-?\\d+|/.*") ? "#" : field;
+          collect(node.get(field), path.isEmpty() ? name : path + "." + name, into);
+        });
   }
 
   private static String type(JsonNode node) {

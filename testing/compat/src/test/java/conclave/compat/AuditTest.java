@@ -25,12 +25,11 @@ final class AuditTest extends OneServer {
   void serverStartIsLogged() {
     Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> !allLines().isEmpty());
     assertThat(allLines())
-        .anyMatch(
-            line ->
-                line.equals(
-                    "user="
-                        + System.getProperty("user.name")
-                        + "\toperation=serverStart\tresult=success"));
+        .anyMatch(line ->
+            line.equals(
+                "user="
+                    + System.getProperty("user.name")
+                    + "\toperation=serverStart\tresult=success"));
   }
 
   @Test

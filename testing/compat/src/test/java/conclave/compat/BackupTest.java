@@ -262,12 +262,11 @@ final class BackupTest {
       String top =
           client.create("/round", null, CreateMode.PERSISTENT_SEQUENTIAL).join().orThrow().path();
       CompletableFuture<Void> load =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; !isDone.get(); i++) {
-                  writes.addAndGet(write(client, server, top, i) ? 1 : 0);
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            for (int i = 0; !isDone.get(); i++) {
+              writes.addAndGet(write(client, server, top, i) ? 1 : 0);
+            }
+          });
       try {
         awaitWrites(writes, half);
         fault.run();

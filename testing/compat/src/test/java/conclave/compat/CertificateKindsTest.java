@@ -265,24 +265,24 @@ class CertificateKindsTest {
 
   private List<String> etcdFlags(Port ofPeers) {
     return """
-        --name=one
-        --data-dir=data
-        --listen-client-urls=https://127.0.0.1:%1$d
-        --advertise-client-urls=https://127.0.0.1:%1$d
-        --listen-peer-urls=https://127.0.0.1:%2$d
-        --initial-advertise-peer-urls=https://127.0.0.1:%2$d
-        --initial-cluster=one=https://127.0.0.1:%2$d
-        --listen-metrics-urls=https://127.0.0.1:%3$d
-        --cert-file=server.pem
-        --key-file=server.pem
-        --trusted-ca-file=ca.pem
-        --client-cert-auth
-        --client-cert-allowed-hostname=listed
-        --peer-cert-file=server.pem
-        --peer-key-file=server.pem
-        --peer-trusted-ca-file=ca.pem
-        --peer-client-cert-auth
-        """
+    --name=one
+    --data-dir=data
+    --listen-client-urls=https://127.0.0.1:%1$d
+    --advertise-client-urls=https://127.0.0.1:%1$d
+    --listen-peer-urls=https://127.0.0.1:%2$d
+    --initial-advertise-peer-urls=https://127.0.0.1:%2$d
+    --initial-cluster=one=https://127.0.0.1:%2$d
+    --listen-metrics-urls=https://127.0.0.1:%3$d
+    --cert-file=server.pem
+    --key-file=server.pem
+    --trusted-ca-file=ca.pem
+    --client-cert-auth
+    --client-cert-allowed-hostname=listed
+    --peer-cert-file=server.pem
+    --peer-key-file=server.pem
+    --peer-trusted-ca-file=ca.pem
+    --peer-client-cert-auth
+    """
         .formatted(
             port("etcdClientPort", Port.ETCD),
             port("etcdPeerUrls", ofPeers),

@@ -56,10 +56,9 @@ class CompanyCaTest extends CompanyFixture {
       assertThat(writes).isGreaterThan(400);
     }
     // A busy machine may also warn of slow requests.
-    logged.forEach(
-        (process, from) ->
-            assertThat(process.log().substring(from))
-                .doesNotContainPattern("ERROR|WARN.*(TLS|ertificate|onnect|lection)"));
+    logged.forEach((process, from) ->
+        assertThat(process.log().substring(from))
+            .doesNotContainPattern("ERROR|WARN.*(TLS|ertificate|onnect|lection)"));
 
     // All certificates of the start have been replaced, and the members must connect again.
     issueAll(Duration.ofDays(1));

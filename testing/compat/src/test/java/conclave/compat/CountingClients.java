@@ -60,12 +60,11 @@ final class CountingClients implements AutoCloseable {
             .build();
     curator
         .getConnectionStateListenable()
-        .addListener(
-            (client, state) -> {
-              if (state != ConnectionState.CONNECTED) {
-                disturbances.add(state);
-              }
-            });
+        .addListener((client, state) -> {
+          if (state != ConnectionState.CONNECTED) {
+            disturbances.add(state);
+          }
+        });
     curator.start();
     jetcd = new Jetcd(server, path);
     try (InputStream script = getClass().getResourceAsStream("/kazoo_counter.py")) {
@@ -92,21 +91,20 @@ final class CountingClients implements AutoCloseable {
         });
     repeat("lease", () -> assertThat(jetcd.timeToLiveSeconds()).isBetween(1L, 30L));
     AtomicInteger ofKazoo = count("kazoo");
-    start(
-        () -> {
-          try {
-            String line;
-            while ((line = kazoo.readLine(Duration.ofHours(1))) != null) {
-              if (line.equals("written")) {
-                ofKazoo.incrementAndGet();
-              } else {
-                disturbances.add("kazoo: " + line);
-              }
-            }
-          } catch (InterruptedException e) {
-            disturbances.add(e);
+    start(() -> {
+      try {
+        String line;
+        while ((line = kazoo.readLine(Duration.ofHours(1))) != null) {
+          if (line.equals("written")) {
+            ofKazoo.incrementAndGet();
+          } else {
+            disturbances.add("kazoo: " + line);
           }
-        });
+        }
+      } catch (InterruptedException e) {
+        disturbances.add(e);
+      }
+    });
   }
 
   private AtomicInteger count(String name) {
@@ -115,13 +113,12 @@ final class CountingClients implements AutoCloseable {
 
   private void repeat(String name, Executable request) {
     AtomicInteger count = count(name);
-    start(
-        () -> {
-          while (!isEnding) {
-            assertDoesNotThrow(request, name);
-            count.incrementAndGet();
-          }
-        });
+    start(() -> {
+      while (!isEnding) {
+        assertDoesNotThrow(request, name);
+        count.incrementAndGet();
+      }
+    });
   }
 
   private void start(Runnable work) {
@@ -132,12 +129,10 @@ final class CountingClients implements AutoCloseable {
   }
 
   void awaitProgress() {
-    counts.forEach(
-        (name, count) -> {
-          int goal = count.get() + 20;
-          Ensemble.await(
-              "requests of " + name, () -> count.get() >= goal || !disturbances.isEmpty());
-        });
+    counts.forEach((name, count) -> {
+      int goal = count.get() + 20;
+      Ensemble.await("requests of " + name, () -> count.get() >= goal || !disturbances.isEmpty());
+    });
     assertThat(disturbances).isEmpty();
   }
 

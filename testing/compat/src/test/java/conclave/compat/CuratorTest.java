@@ -202,10 +202,9 @@ final class CuratorTest extends OneServer {
       assertThat(cache.get("/cached/a")).isPresent();
       two.setData().forPath("/cached/a", bytes("2"));
       two.create().creatingParentsIfNeeded().forPath("/cached/b/deep", bytes("3"));
-      until(
-          () ->
-              cache.get("/cached/a").filter(node -> node.getData()[0] == '2').isPresent()
-                  && cache.get("/cached/b/deep").isPresent());
+      until(() ->
+          cache.get("/cached/a").filter(node -> node.getData()[0] == '2').isPresent()
+              && cache.get("/cached/b/deep").isPresent());
       two.delete().deletingChildrenIfNeeded().forPath("/cached/b");
       until(() -> cache.get("/cached/b/deep").isEmpty() && cache.get("/cached/b").isEmpty());
     }
@@ -241,10 +240,8 @@ final class CuratorTest extends OneServer {
     DistributedBarrier barrier = new DistributedBarrier(one, "/barrier");
     barrier.setBarrier();
     Future<Boolean> passed =
-        threads.submit(
-            () ->
-                new DistributedBarrier(two, "/barrier")
-                    .waitOnBarrier(WAIT_SECONDS, TimeUnit.SECONDS));
+        threads.submit(() ->
+            new DistributedBarrier(two, "/barrier").waitOnBarrier(WAIT_SECONDS, TimeUnit.SECONDS));
     until(() -> two.checkExists().forPath("/barrier") != null);
     barrier.removeBarrier();
     assertThat(passed.get(WAIT_SECONDS, TimeUnit.SECONDS)).isTrue();
@@ -252,10 +249,9 @@ final class CuratorTest extends OneServer {
     DistributedDoubleBarrier mine = new DistributedDoubleBarrier(one, "/double", 2);
     DistributedDoubleBarrier others = new DistributedDoubleBarrier(two, "/double", 2);
     Future<Boolean> met =
-        threads.submit(
-            () ->
-                others.enter(WAIT_SECONDS, TimeUnit.SECONDS)
-                    && others.leave(WAIT_SECONDS, TimeUnit.SECONDS));
+        threads.submit(() ->
+            others.enter(WAIT_SECONDS, TimeUnit.SECONDS)
+                && others.leave(WAIT_SECONDS, TimeUnit.SECONDS));
     assertThat(mine.enter(WAIT_SECONDS, TimeUnit.SECONDS)).isTrue();
     assertThat(mine.leave(WAIT_SECONDS, TimeUnit.SECONDS)).isTrue();
     assertThat(met.get(WAIT_SECONDS, TimeUnit.SECONDS)).isTrue();

@@ -218,14 +218,13 @@ abstract class EnsembleContract extends OneEnsemble {
     List<CompletableFuture<Void>> kept = new ArrayList<>();
     for (int sid : ensemble.ids()) {
       kept.add(
-          CompletableFuture.runAsync(
-              () -> {
-                try {
-                  pingsKeepASession(sid);
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
-                }
-              }));
+          CompletableFuture.runAsync(() -> {
+            try {
+              pingsKeepASession(sid);
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          }));
     }
     for (CompletableFuture<Void> one : kept) {
       one.get();

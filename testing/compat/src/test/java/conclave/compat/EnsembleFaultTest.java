@@ -120,19 +120,18 @@ final class EnsembleFaultTest extends EnsembleTests {
     Ensemble ensemble = start(mix, faultSpec());
     try (Load load = Load.start(ensemble, CLIENTS);
         EagerWriter writer = EagerWriter.start(ensemble)) {
-      schedule.accept(
-          fault -> {
-            writer.takeGap();
-            // The official clients take long to detect an unresponsive server, so their progress is
-            // checked after the fault.
-            fault.happenTo(ensemble, writer::awaitProgress);
-            ensemble.restoreAll();
-            writer.awaitProgress();
-            load.awaitProgress();
-            System.out.printf(
-                "%s, %s: no acknowledged write for %d ms%n",
-                ensemble, fault, writer.takeGap().toMillis());
-          });
+      schedule.accept(fault -> {
+        writer.takeGap();
+        // The official clients take long to detect an unresponsive server, so their progress is
+        // checked after the fault.
+        fault.happenTo(ensemble, writer::awaitProgress);
+        ensemble.restoreAll();
+        writer.awaitProgress();
+        load.awaitProgress();
+        System.out.printf(
+            "%s, %s: no acknowledged write for %d ms%n",
+            ensemble, fault, writer.takeGap().toMillis());
+      });
 
       load.end();
       List<String> acknowledged = writer.end();

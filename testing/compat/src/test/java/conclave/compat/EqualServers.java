@@ -32,11 +32,10 @@ final class EqualServers {
   static Map<String, String> sameTrees(Ensemble ensemble) throws IOException {
     Map<Integer, Map<String, String>> trees = ensemble.trees();
     int first = trees.keySet().iterator().next();
-    trees.forEach(
-        (sid, tree) ->
-            assertThat(differences(trees.get(first), tree))
-                .as("tree of server %d against that of server %d", sid, first)
-                .isEmpty());
+    trees.forEach((sid, tree) ->
+        assertThat(differences(trees.get(first), tree))
+            .as("tree of server %d against that of server %d", sid, first)
+            .isEmpty());
     return trees.get(first);
   }
 
@@ -68,11 +67,10 @@ final class EqualServers {
       if (ensemble.server(sid).running()) {
         ensemble
             .digests(sid)
-            .forEach(
-                (zxid, digest) ->
-                    assertThat(known.merge(zxid, digest, (old, last) -> old))
-                        .as("digest of server %d at %s", sid, zxid)
-                        .isEqualTo(digest));
+            .forEach((zxid, digest) ->
+                assertThat(known.merge(zxid, digest, (old, last) -> old))
+                    .as("digest of server %d at %s", sid, zxid)
+                    .isEqualTo(digest));
         assertThat(ensemble.figure(sid, "zk_digest_mismatches_count").orElse(0))
             .as("digests that server %d found wrong", sid)
             .isZero();

@@ -196,10 +196,8 @@ class EtcdDeploymentsTest {
 
   static Stream<Arguments> deployments() {
     return ALL.stream()
-        .flatMap(
-            each ->
-                Stream.of(Program.ETCD, Program.CONCLAVE)
-                    .map(program -> Arguments.of(each, program)));
+        .flatMap(each ->
+            Stream.of(Program.ETCD, Program.CONCLAVE).map(program -> Arguments.of(each, program)));
   }
 
   @ParameterizedTest

@@ -52,11 +52,10 @@ class EtcdLostDisksTest extends EtcdClusterFixture {
             "{}");
     // Each call waits for a leader first.
     List.copyOf(reads.keySet()).parallelStream()
-        .forEach(
-            path ->
-                assertThat(cluster.call(member, path, reads.get(path)))
-                    .as(path)
-                    .contains(path.equals("watch") ? "not synchronised" : "no leader", "code':14"));
+        .forEach(path ->
+            assertThat(cluster.call(member, path, reads.get(path)))
+                .as(path)
+                .contains(path.equals("watch") ? "not synchronised" : "no leader", "code':14"));
     assertThat(cluster.call(member, "maintenance/status", "{}")).contains("'header'");
   }
 

@@ -271,13 +271,12 @@ final class EtcdOperator implements AutoCloseable {
   List<String> check() throws Exception {
     List<String> expected =
         members().stream()
-            .map(
-                each ->
-                    describe(
-                        "m" + each,
-                        peerUrls(each),
-                        List.of(cluster.clientUrl(each)),
-                        learners.contains(each)))
+            .map(each ->
+                describe(
+                    "m" + each,
+                    peerUrls(each),
+                    List.of(cluster.clientUrl(each)),
+                    learners.contains(each)))
             .toList();
     List<String> seen = new ArrayList<>();
     Set<Object> clusterIds = new HashSet<>();
@@ -306,13 +305,12 @@ final class EtcdOperator implements AutoCloseable {
 
   private List<String> listed(int via) throws Exception {
     return items(parse(cluster.members(via)), "members").stream()
-        .map(
-            each ->
-                describe(
-                    each.get("name"),
-                    (List<?>) each.get("peerURLs"),
-                    each.get("clientURLs"),
-                    each.containsKey("isLearner")))
+        .map(each ->
+            describe(
+                each.get("name"),
+                (List<?>) each.get("peerURLs"),
+                each.get("clientURLs"),
+                each.containsKey("isLearner")))
         .sorted()
         .toList();
   }

@@ -43,20 +43,18 @@ final class GreyLocks {
     AtomicBoolean isLost = new AtomicBoolean();
     holder
         .getConnectionStateListenable()
-        .addListener(
-            (client, state) -> {
-              isLost.compareAndSet(false, state == ConnectionState.LOST);
-              holderBelieves = state.isConnected() && !isLost.get();
-              noteOverlap();
-            });
+        .addListener((client, state) -> {
+          isLost.compareAndSet(false, state == ConnectionState.LOST);
+          holderBelieves = state.isConnected() && !isLost.get();
+          noteOverlap();
+        });
     Executors.newSingleThreadExecutor()
-        .submit(
-            () -> {
-              new InterProcessMutex(contender, "/curator").acquire();
-              hasPassed = true;
-              noteOverlap();
-              return null;
-            });
+        .submit(() -> {
+          new InterProcessMutex(contender, "/curator").acquire();
+          hasPassed = true;
+          noteOverlap();
+          return null;
+        });
     for (String path : List.of("/command", "/curator")) {
       Await.until(
           "a contender for " + path,

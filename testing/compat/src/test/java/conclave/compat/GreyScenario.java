@@ -277,13 +277,11 @@ final class GreyScenario {
           .write("GET / HTTP/1.1\r\nHost: member\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
     }
     int logged = faulty.output.log().length();
-    repairs.add(
-        () -> {
-          faulty.output.resume();
-          Await.until(
-              "the queued line",
-              () -> faulty.output.log().substring(logged).contains("QuorumNetwork"));
-        });
+    repairs.add(() -> {
+      faulty.output.resume();
+      Await.until(
+          "the queued line", () -> faulty.output.log().substring(logged).contains("QuorumNetwork"));
+    });
   }
 
   private void handOverToHungDisk() throws Exception {

@@ -94,18 +94,17 @@ final class JmxTest {
       long received = (long) jmx.read(bean, "PacketsReceived");
       wire.ok(Requests.create("/a", new byte[1000], 0));
       wire.ok(Requests.getData("/a", true));
-      eventually(
-          () -> {
-            assertThat(jmx.read(tree, "NodeCount")).isEqualTo(6);
-            assertThat(jmx.read(tree, "WatchCount")).isEqualTo(1);
-            assertThat(jmx.read(tree, "LastZxid")).isEqualTo("0x2");
-            assertThat(jmx.read(bean, "PacketsReceived")).isEqualTo(received + 2);
-            assertThat(jmx.read(bean, "NumAliveConnections")).isEqualTo(1L);
-            assertThat(jmx.read(bean, "OutstandingRequests")).isEqualTo(0L);
-            assertThat((int) jmx.read(bean, "MaxClientResponseSize")).isBetween(1000, 1200);
-            assertThat((long) jmx.read(bean, "TxnLogElapsedSyncTime")).isNotNegative();
-            assertThat((long) jmx.read(bean, "LogDirSize")).isPositive();
-          });
+      eventually(() -> {
+        assertThat(jmx.read(tree, "NodeCount")).isEqualTo(6);
+        assertThat(jmx.read(tree, "WatchCount")).isEqualTo(1);
+        assertThat(jmx.read(tree, "LastZxid")).isEqualTo("0x2");
+        assertThat(jmx.read(bean, "PacketsReceived")).isEqualTo(received + 2);
+        assertThat(jmx.read(bean, "NumAliveConnections")).isEqualTo(1L);
+        assertThat(jmx.read(bean, "OutstandingRequests")).isEqualTo(0L);
+        assertThat((int) jmx.read(bean, "MaxClientResponseSize")).isBetween(1000, 1200);
+        assertThat((long) jmx.read(bean, "TxnLogElapsedSyncTime")).isNotNegative();
+        assertThat((long) jmx.read(bean, "LogDirSize")).isPositive();
+      });
     }
   }
 
@@ -186,17 +185,16 @@ final class JmxTest {
 
   /** Waits until the server has exactly these beans, besides ZooKeeper's for connections. */
   private static void assertBeans(ServerProcess server, Map<String, JmxAttributes> expected) {
-    eventually(
-        () -> {
-          try (JmxClient jmx = new JmxClient(server)) {
-            Set<String> names = jmx.names();
-            names.removeIf(name -> server.target().isApache() && name.contains("Connections,"));
-            assertThat(names).containsExactlyInAnyOrderElementsOf(expected.keySet());
-            for (String name : names) {
-              assertAttributes(jmx, name, expected.get(name), server.target());
-            }
-          }
-        });
+    eventually(() -> {
+      try (JmxClient jmx = new JmxClient(server)) {
+        Set<String> names = jmx.names();
+        names.removeIf(name -> server.target().isApache() && name.contains("Connections,"));
+        assertThat(names).containsExactlyInAnyOrderElementsOf(expected.keySet());
+        for (String name : names) {
+          assertAttributes(jmx, name, expected.get(name), server.target());
+        }
+      }
+    });
   }
 
   private static void assertAttributes(

@@ -62,12 +62,12 @@ record Kdc(SimpleKdcServer server, Path home) implements AutoCloseable {
   /** A section of a JAAS file that logs in with a principal's keys. */
   String section(String name, String principal) {
     return """
-        %s {
-          com.sun.security.auth.module.Krb5LoginModule required
-          useKeyTab=true keyTab="%s" storeKey=true useTicketCache=false
-          principal="%s@%s";
-        };
-        """
+    %s {
+      com.sun.security.auth.module.Krb5LoginModule required
+      useKeyTab=true keyTab="%s" storeKey=true useTicketCache=false
+      principal="%s@%s";
+    };
+    """
         .formatted(name, file("keys"), principal, REALM);
   }
 

@@ -45,11 +45,10 @@ final class LiveCopyTest {
     ExecutorService thread = Executors.newSingleThreadExecutor();
     try (ServerProcess server = ServerProcess.start(Target.CONCLAVE, spec)) {
       Future<?> writer =
-          thread.submit(
-              () -> {
-                write(server, acknowledged, ended);
-                return null;
-              });
+          thread.submit(() -> {
+            write(server, acknowledged, ended);
+            return null;
+          });
       for (int i = 0; i < COPIES; i++) {
         long before = acknowledged.get();
         Path copy = dir.resolve("copy" + i);

@@ -125,12 +125,11 @@ final class Load implements AutoCloseable {
       this.number = number;
       this.zk = OfficialClients.connect(connectString, SESSION_TIMEOUT_MS);
       this.thread = new Thread(this::work, "load " + number);
-      zk.register(
-          event -> {
-            if (event.getState() == Watcher.Event.KeeperState.Expired) {
-              failures.add("session of client " + number + " expired");
-            }
-          });
+      zk.register(event -> {
+        if (event.getState() == Watcher.Event.KeeperState.Expired) {
+          failures.add("session of client " + number + " expired");
+        }
+      });
     }
 
     String ephemeral() {

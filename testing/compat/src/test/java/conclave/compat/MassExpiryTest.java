@@ -131,12 +131,11 @@ class MassExpiryTest {
 
   private void occupyCores() {
     for (int i = 0; i < BUSY_THREADS_PER_CORE * Runtime.getRuntime().availableProcessors(); i++) {
-      busy.execute(
-          () -> {
-            while (!Thread.interrupted()) {
-              Thread.onSpinWait();
-            }
-          });
+      busy.execute(() -> {
+        while (!Thread.interrupted()) {
+          Thread.onSpinWait();
+        }
+      });
     }
   }
 }

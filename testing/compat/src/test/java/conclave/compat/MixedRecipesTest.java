@@ -67,11 +67,10 @@ final class MixedRecipesTest {
   /** A connection of its own, on which one request in 100 is late by up to 5 ms. */
   private String delayed() {
     FrameRelay relay = keep(new FrameRelay(server::port));
-    relay.beforeEach(
-        op -> {
-          ThreadLocalRandom random = ThreadLocalRandom.current();
-          LockSupport.parkNanos(random.nextInt(100) == 0 ? random.nextLong(5_000_000) : 0);
-        });
+    relay.beforeEach(op -> {
+      ThreadLocalRandom random = ThreadLocalRandom.current();
+      LockSupport.parkNanos(random.nextInt(100) == 0 ? random.nextLong(5_000_000) : 0);
+    });
     return relay.connectString();
   }
 
@@ -181,25 +180,24 @@ final class MixedRecipesTest {
     toClose.push(threads::shutdownNow);
     CompletionService<Void> results = new ExecutorCompletionService<>(threads);
     for (Member member : members) {
-      results.submit(
-          () -> {
-            for (int round = 1; round <= rounds; round++) {
-              entering.incrementAndGet();
-              member.enter();
-              assertThat(entering)
-                  .as("member " + members.indexOf(member))
-                  .hasValueGreaterThanOrEqualTo(round * members.size());
-              pause.await();
-              leaving.incrementAndGet();
-              member.leave();
-              // Curator's leave can return early, when an event from its entry arrives late.
-              if (!(member instanceof CuratorMember)) {
-                assertThat(leaving).hasValueGreaterThanOrEqualTo(round * members.size());
-              }
-              pause.await();
-            }
-            return null;
-          });
+      results.submit(() -> {
+        for (int round = 1; round <= rounds; round++) {
+          entering.incrementAndGet();
+          member.enter();
+          assertThat(entering)
+              .as("member " + members.indexOf(member))
+              .hasValueGreaterThanOrEqualTo(round * members.size());
+          pause.await();
+          leaving.incrementAndGet();
+          member.leave();
+          // Curator's leave can return early, when an event from its entry arrives late.
+          if (!(member instanceof CuratorMember)) {
+            assertThat(leaving).hasValueGreaterThanOrEqualTo(round * members.size());
+          }
+          pause.await();
+        }
+        return null;
+      });
     }
     for (int ended = 0, before = -1; ended < members.size(); ) {
       Future<Void> result = results.poll(1, TimeUnit.MINUTES);

@@ -234,11 +234,10 @@ final class OurClientTest extends OneServer {
       await().atMost(Duration.ofSeconds(60)).until(() -> cache.get("/new").isPresent());
       await()
           .atMost(Duration.ofSeconds(60))
-          .until(
-              () -> {
-                Optional<Node> state = states.poll();
-                return state != null && state.isPresent() && state.get().stat().version() == 1;
-              });
+          .until(() -> {
+            Optional<Node> state = states.poll();
+            return state != null && state.isPresent() && state.get().stat().version() == 1;
+          });
       assertThat(client.sessionId()).isEqualTo(session);
     }
   }
@@ -288,12 +287,11 @@ final class OurClientTest extends OneServer {
     }
     Path another = selfSigned("CN=another");
     TlsOptions mistrusting = TlsOptions.fromStores(trusting(another), STORE_PASSWORD, null, null);
-    assertThatThrownBy(
-            () ->
-                ConclaveClient.connect(
-                        "localhost:" + SECURE_PORT,
-                        ClientOptions.defaults().withTls(mistrusting).withFirstConnectWithinMs(0))
-                    .join())
+    assertThatThrownBy(() ->
+            ConclaveClient.connect(
+                    "localhost:" + SECURE_PORT,
+                    ClientOptions.defaults().withTls(mistrusting).withFirstConnectWithinMs(0))
+                .join())
         .isInstanceOf(CompletionException.class)
         .hasMessageContaining("TLS failed");
   }
@@ -307,12 +305,11 @@ final class OurClientTest extends OneServer {
             .join()) {
       assertThat(bob.whoAmI().join()).contains(new ClientInfo("sasl", "bob"));
     }
-    assertThatThrownBy(
-            () ->
-                ConclaveClient.connect(
-                        server.connectString(),
-                        options.withSasl(new SaslOptions.Digest("bob", "wrong")))
-                    .join())
+    assertThatThrownBy(() ->
+            ConclaveClient.connect(
+                    server.connectString(),
+                    options.withSasl(new SaslOptions.Digest("bob", "wrong")))
+                .join())
         .hasCauseInstanceOf(SessionEndedException.class)
         .hasMessageContaining("AUTH_FAILED");
   }

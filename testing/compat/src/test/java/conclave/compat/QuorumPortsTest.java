@@ -77,136 +77,125 @@ final class QuorumPortsTest {
     byte[] garbage = new byte[4096];
     new Random(1).nextBytes(garbage);
     garbage[0] &= 0x7f;
-    undisturbed(
-        () -> {
-          for (InetSocketAddress address : ports()) {
-            for (byte[] start :
-                List.of(garbage, "GET / HTTP/1.1\r\n\r\n".getBytes(UTF_8), new byte[64])) {
-              send(address, start);
-            }
-          }
-        });
+    undisturbed(() -> {
+      for (InetSocketAddress address : ports()) {
+        for (byte[] start :
+            List.of(garbage, "GET / HTTP/1.1\r\n\r\n".getBytes(UTF_8), new byte[64])) {
+          send(address, start);
+        }
+      }
+    });
   }
 
   @Test
   void greetingsWithUnknownVersionsAreIgnored() throws IOException {
-    undisturbed(
-        () -> {
-          for (InetSocketAddress address : electionPorts()) {
-            for (long version : new long[] {-65537, -1, Long.MIN_VALUE}) {
-              assertClosed(send(address, greeting(version, 2, "127.0.0.1:1")));
-            }
-          }
-        });
+    undisturbed(() -> {
+      for (InetSocketAddress address : electionPorts()) {
+        for (long version : new long[] {-65537, -1, Long.MIN_VALUE}) {
+          assertClosed(send(address, greeting(version, 2, "127.0.0.1:1")));
+        }
+      }
+    });
   }
 
   @Test
   void votesOfUnknownServersDoNotCount() throws IOException {
-    undisturbed(
-        () -> {
-          for (InetSocketAddress address : electionPorts()) {
-            for (long sid : new long[] {0, 4, 255, -5, Long.MIN_VALUE}) {
-              Socket socket = send(address, greeting(GREETING_VERSION, sid, "127.0.0.1:1"));
-              // Votes for itself with the highest possible history.
-              write(socket, notification(0, sid, 0x7fffffff00000000L, 100, 0x7ffffff0));
-            }
-          }
-        });
+    undisturbed(() -> {
+      for (InetSocketAddress address : electionPorts()) {
+        for (long sid : new long[] {0, 4, 255, -5, Long.MIN_VALUE}) {
+          Socket socket = send(address, greeting(GREETING_VERSION, sid, "127.0.0.1:1"));
+          // Votes for itself with the highest possible history.
+          write(socket, notification(0, sid, 0x7fffffff00000000L, 100, 0x7ffffff0));
+        }
+      }
+    });
   }
 
   @Test
   void greetingsWithTheIdOfAnotherServerAreIgnored() throws IOException {
-    undisturbed(
-        () -> {
-          for (int sid : ensemble.ids()) {
-            for (int other : ensemble.ids()) {
-              Socket socket =
-                  send(
-                      ensemble.electionAddress(sid),
-                      greeting(GREETING_VERSION, other, "127.0.0.1:1"));
-              write(socket, notification(0, other, 0x7fffffff00000000L, 100, 0x7ffffff0));
-              write(socket, notification(2, other, 0x7fffffff00000000L, 100, 0x7ffffff0));
-            }
-          }
-        });
+    undisturbed(() -> {
+      for (int sid : ensemble.ids()) {
+        for (int other : ensemble.ids()) {
+          Socket socket =
+              send(ensemble.electionAddress(sid), greeting(GREETING_VERSION, other, "127.0.0.1:1"));
+          write(socket, notification(0, other, 0x7fffffff00000000L, 100, 0x7ffffff0));
+          write(socket, notification(2, other, 0x7fffffff00000000L, 100, 0x7ffffff0));
+        }
+      }
+    });
   }
 
   @Test
   void overlongFramesAreRefused() throws IOException {
-    undisturbed(
-        () -> {
-          for (InetSocketAddress address : electionPorts()) {
-            send(address, jute().int64(GREETING_VERSION).int64(2).int32(Integer.MAX_VALUE).bytes());
-            Socket socket = send(address, greeting(GREETING_VERSION, 2, "127.0.0.1:1"));
-            write(socket, jute().int32(Integer.MAX_VALUE).raw(new byte[100]).bytes());
-            Socket negative = send(address, greeting(GREETING_VERSION, 2, "127.0.0.1:1"));
-            write(negative, jute().int32(-1).raw(new byte[100]).bytes());
-          }
-          for (int sid : ensemble.ids()) {
-            send(
-                ensemble.quorumAddress(sid),
-                jute().int32(FOLLOWER_INFO).int64(0).int32(Integer.MAX_VALUE).bytes());
-          }
-        });
+    undisturbed(() -> {
+      for (InetSocketAddress address : electionPorts()) {
+        send(address, jute().int64(GREETING_VERSION).int64(2).int32(Integer.MAX_VALUE).bytes());
+        Socket socket = send(address, greeting(GREETING_VERSION, 2, "127.0.0.1:1"));
+        write(socket, jute().int32(Integer.MAX_VALUE).raw(new byte[100]).bytes());
+        Socket negative = send(address, greeting(GREETING_VERSION, 2, "127.0.0.1:1"));
+        write(negative, jute().int32(-1).raw(new byte[100]).bytes());
+      }
+      for (int sid : ensemble.ids()) {
+        send(
+            ensemble.quorumAddress(sid),
+            jute().int32(FOLLOWER_INFO).int64(0).int32(Integer.MAX_VALUE).bytes());
+      }
+    });
   }
 
   @Test
   void forgedLearnerPacketsAreIgnored() throws IOException {
     InetSocketAddress leader = ensemble.quorumAddress(ensemble.leader());
-    undisturbed(
-        () -> {
-          for (int kind : new int[] {FOLLOWER_INFO, OBSERVER_INFO}) {
-            for (long sid : new long[] {1, 2, 3, 4, 200, -1}) {
-              for (long epoch : new long[] {0, 1, 0x7fffffff}) {
-                Socket socket = send(leader, learnerInfo(kind, sid, epoch));
-                // Claims a newer epoch than all others.
-                write(
-                    socket,
-                    packet(
-                        ACK_EPOCH, epoch << 32 | 0x7fffffffL, jute().int32((int) epoch).bytes()));
-              }
-            }
+    undisturbed(() -> {
+      for (int kind : new int[] {FOLLOWER_INFO, OBSERVER_INFO}) {
+        for (long sid : new long[] {1, 2, 3, 4, 200, -1}) {
+          for (long epoch : new long[] {0, 1, 0x7fffffff}) {
+            Socket socket = send(leader, learnerInfo(kind, sid, epoch));
+            // Claims a newer epoch than all others.
+            write(
+                socket,
+                packet(ACK_EPOCH, epoch << 32 | 0x7fffffffL, jute().int32((int) epoch).bytes()));
           }
-          // Not valid as a first packet.
-          for (int type = -1; type < 25; type++) {
-            if (type != FOLLOWER_INFO && type != OBSERVER_INFO) {
-              send(leader, packet(type, 1L << 32, new byte[12]));
-            }
-          }
-        });
+        }
+      }
+      // Not valid as a first packet.
+      for (int type = -1; type < 25; type++) {
+        if (type != FOLLOWER_INFO && type != OBSERVER_INFO) {
+          send(leader, packet(type, 1L << 32, new byte[12]));
+        }
+      }
+    });
   }
 
   /** Proposals, commits and acknowledgements in the name of a nonexistent follower. */
   @Test
   void acknowledgementsOfNonMembersDoNotCount() throws IOException {
     InetSocketAddress leader = ensemble.quorumAddress(ensemble.leader());
-    undisturbed(
-        () -> {
-          Socket socket = send(leader, learnerInfo(FOLLOWER_INFO, 77, 0));
-          write(socket, packet(ACK_EPOCH, 0, jute().int32(0).bytes()));
-          for (int i = 0; i < 1000; i++) {
-            write(socket, packet(3, (1L << 32) + i, null));
-            write(socket, packet(4, (1L << 32) + i, null));
-            write(socket, packet(12, -1, null));
-          }
-        });
+    undisturbed(() -> {
+      Socket socket = send(leader, learnerInfo(FOLLOWER_INFO, 77, 0));
+      write(socket, packet(ACK_EPOCH, 0, jute().int32(0).bytes()));
+      for (int i = 0; i < 1000; i++) {
+        write(socket, packet(3, (1L << 32) + i, null));
+        write(socket, packet(4, (1L << 32) + i, null));
+        write(socket, packet(12, -1, null));
+      }
+    });
   }
 
   @Test
   void silentConnectionsDoNotBlockMembers() throws IOException {
-    undisturbed(
-        () -> {
-          for (int i = 0; i < SILENT; i++) {
-            for (int sid : ensemble.ids()) {
-              if (silenceBlocksElections(sid)) {
-                send(ensemble.quorumAddress(sid), new byte[0]);
-              } else {
-                send(ensemble.electionAddress(sid), new byte[i % 20]);
-                send(ensemble.quorumAddress(sid), new byte[i % 5]);
-              }
-            }
+    undisturbed(() -> {
+      for (int i = 0; i < SILENT; i++) {
+        for (int sid : ensemble.ids()) {
+          if (silenceBlocksElections(sid)) {
+            send(ensemble.quorumAddress(sid), new byte[0]);
+          } else {
+            send(ensemble.electionAddress(sid), new byte[i % 20]);
+            send(ensemble.quorumAddress(sid), new byte[i % 5]);
           }
-        });
+        }
+      }
+    });
   }
 
   /** ZooKeeper's listener reads a greeting before it accepts the next connection. */
@@ -216,21 +205,19 @@ final class QuorumPortsTest {
 
   @Test
   void manyConnectionsAndVotesDoNotBlockMembers() throws IOException {
-    undisturbed(
-        () -> {
-          for (int i = 0; i < 200; i++) {
-            for (int sid : ensemble.ids()) {
-              Socket socket =
-                  send(
-                      ensemble.electionAddress(sid),
-                      greeting(GREETING_VERSION, 50 + i, "127.0.0.1:1"));
-              for (int j = 0; j < 10; j++) {
-                write(socket, notification(0, 50 + i, Long.MAX_VALUE, j, Integer.MAX_VALUE));
-              }
-              socket.close();
-            }
+    undisturbed(() -> {
+      for (int i = 0; i < 200; i++) {
+        for (int sid : ensemble.ids()) {
+          Socket socket =
+              send(
+                  ensemble.electionAddress(sid), greeting(GREETING_VERSION, 50 + i, "127.0.0.1:1"));
+          for (int j = 0; j < 10; j++) {
+            write(socket, notification(0, 50 + i, Long.MAX_VALUE, j, Integer.MAX_VALUE));
           }
-        });
+          socket.close();
+        }
+      }
+    });
   }
 
   private interface Attack {

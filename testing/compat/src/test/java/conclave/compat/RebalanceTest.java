@@ -194,11 +194,9 @@ class RebalanceTest {
                 && watchers.stream().allMatch(each -> each.log().contains("afterwards")));
     assertThat(states).contains(ConnectionState.RECONNECTED).doesNotContain(ConnectionState.LOST);
     assertThat(kazoo.log()).contains("SUSPENDED").doesNotContain("LOST");
-    leases.forEach(
-        (client, lease) ->
-            assertThat(
-                    client.getLeaseClient().timeToLive(lease, LeaseOption.DEFAULT).join().getTTL())
-                .isNotNegative());
+    leases.forEach((client, lease) ->
+        assertThat(client.getLeaseClient().timeToLive(lease, LeaseOption.DEFAULT).join().getTTL())
+            .isNotNegative());
   }
 
   @Test

@@ -162,14 +162,13 @@ final class ReconfigShellTest {
     return output
         .lines()
         .map(String::strip)
-        .filter(
-            line ->
-                !line.isEmpty()
-                    && !line.startsWith("Connecting to ")
-                    && !line.startsWith("Welcome to ZooKeeper")
-                    && !line.startsWith("JLine support")
-                    && !line.equals("WATCHER::")
-                    && !line.startsWith("WatchedEvent "))
+        .filter(line ->
+            !line.isEmpty()
+                && !line.startsWith("Connecting to ")
+                && !line.startsWith("Welcome to ZooKeeper")
+                && !line.startsWith("JLine support")
+                && !line.equals("WATCHER::")
+                && !line.startsWith("WatchedEvent "))
         .toList();
   }
 

@@ -218,12 +218,11 @@ final class SaslTest extends OneServer {
     Configuration before = swap(new Users(Map.of("username", "bob", "password", "wrong")));
     CountDownLatch failed = new CountDownLatch(1);
     try (ZooKeeper client =
-        client(
-            event -> {
-              if (event.getState() == Watcher.Event.KeeperState.AuthFailed) {
-                failed.countDown();
-              }
-            })) {
+        client(event -> {
+          if (event.getState() == Watcher.Event.KeeperState.AuthFailed) {
+            failed.countDown();
+          }
+        })) {
       assertThat(failed.await(60, TimeUnit.SECONDS)).isTrue();
       assertThatThrownBy(() -> client.exists("/", false))
           .isInstanceOf(KeeperException.AuthFailedException.class);
@@ -235,12 +234,11 @@ final class SaslTest extends OneServer {
   private ZooKeeper connected() throws Exception {
     CountDownLatch authenticated = new CountDownLatch(1);
     ZooKeeper client =
-        client(
-            event -> {
-              if (event.getState() == Watcher.Event.KeeperState.SaslAuthenticated) {
-                authenticated.countDown();
-              }
-            });
+        client(event -> {
+          if (event.getState() == Watcher.Event.KeeperState.SaslAuthenticated) {
+            authenticated.countDown();
+          }
+        });
     assertThat(authenticated.await(60, TimeUnit.SECONDS)).isTrue();
     return client;
   }

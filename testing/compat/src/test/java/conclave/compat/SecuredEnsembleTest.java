@@ -373,14 +373,13 @@ class SecuredEnsembleTest {
               .join());
     }
     CompletableFuture<Integer> writes =
-        CompletableFuture.supplyAsync(
-            () -> {
-              int count = 0;
-              for (; !hasEnded.get(); count++) {
-                clients.get(count % clients.size()).blocking().setData("/kafka", new byte[100]);
-              }
-              return count;
-            });
+        CompletableFuture.supplyAsync(() -> {
+          int count = 0;
+          for (; !hasEnded.get(); count++) {
+            clients.get(count % clients.size()).blocking().setData("/kafka", new byte[100]);
+          }
+          return count;
+        });
     List<X509Certificate> old = served(kafka);
 
     ensemble.run(0, "conclave cert renew --all");

@@ -79,10 +79,8 @@ class SecurityChecklistTest {
           List.of("clientPortAddress", "etcdClientPortAddress", "admin.serverAddress")) {
         lines.add(address + "=" + ManualEnsemble.host(id));
       }
-      IDS.forEach(
-          each ->
-              lines.add(
-                  ensemble.localised("server.%d=zk%1$d.example.com:2888:3888".formatted(each))));
+      IDS.forEach(each ->
+          lines.add(ensemble.localised("server.%d=zk%1$d.example.com:2888:3888".formatted(each))));
       Files.write(config(id), lines);
       ensemble.servers.put(
           ManualEnsemble.host(id), ensemble.start("conclave server " + config(id)));

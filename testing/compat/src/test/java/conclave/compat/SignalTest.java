@@ -101,10 +101,9 @@ final class SignalTest {
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .pollInterval(Duration.ofMillis(50))
-        .until(
-            () -> {
-              int now = socket.getInputStream().available();
-              return before.getAndSet(now) == now && now > 0;
-            });
+        .until(() -> {
+          int now = socket.getInputStream().available();
+          return before.getAndSet(now) == now && now > 0;
+        });
   }
 }

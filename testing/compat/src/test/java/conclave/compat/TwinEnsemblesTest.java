@@ -149,12 +149,11 @@ class TwinEnsemblesTest {
 
   private void checkRefused(String[] texts, Object... words) throws IOException {
     softly
-        .assertThatCode(
-            () -> {
-              Command.Result result = beside(STAGING, words);
-              assertThat(result.err()).contains(texts);
-              assertThat(result.exitCode()).isEqualTo(1);
-            })
+        .assertThatCode(() -> {
+          Command.Result result = beside(STAGING, words);
+          assertThat(result.err()).contains(texts);
+          assertThat(result.exitCode()).isEqualTo(1);
+        })
         .as(List.of(words).toString())
         .doesNotThrowAnyException();
   }

@@ -53,17 +53,16 @@ final class UndoTest {
       client.create("/busy", null, CreateMode.PERSISTENT).join().orThrow();
       AtomicBoolean done = new AtomicBoolean();
       CompletableFuture<Void> worker =
-          CompletableFuture.runAsync(
-              () -> {
-                try {
-                  while (!done.get()) {
-                    client.setData("/busy", null).join().orThrow();
-                  }
-                } catch (RuntimeException e) {
-                  FailureEvidence.noteTimeout();
-                  throw e;
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            try {
+              while (!done.get()) {
+                client.setData("/busy", null).join().orThrow();
+              }
+            } catch (RuntimeException e) {
+              FailureEvidence.noteTimeout();
+              throw e;
+            }
+          });
       try {
         String servers = ensemble.connectString();
         for (int sid : ensemble.ids()) {

@@ -87,13 +87,12 @@ final class WatchKindsTest {
     }
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () -> {
-              assertThat(cache.nodes().keySet())
-                  .containsExactly(
-                      path, path + "/0", path + "/0/below", path + "/1", path + "/1/below");
-              assertThat(cache.get(path).orElseThrow().data()).containsExactly(1);
-            });
+        .untilAsserted(() -> {
+          assertThat(cache.nodes().keySet())
+              .containsExactly(
+                  path, path + "/0", path + "/0/below", path + "/1", path + "/1/below");
+          assertThat(cache.get(path).orElseThrow().data()).containsExactly(1);
+        });
   }
 
   private static void assertOneShotWatchesFire(

@@ -145,16 +145,14 @@ final class ZkCliTest extends OneServer {
     return output
         .lines()
         .filter(line -> !line.isBlank())
-        .filter(
-            line ->
-                !line.startsWith("Connecting to ")
-                    && !line.startsWith("Welcome to ZooKeeper")
-                    && !line.startsWith("JLine support")
-                    && !line.equals("WATCHER::")
-                    && !line.startsWith("WatchedEvent "))
-        .map(
-            line ->
-                line.replaceAll("0x[0-9a-f]+", "0x#").replaceAll("time = .*", "time = #").strip())
+        .filter(line ->
+            !line.startsWith("Connecting to ")
+                && !line.startsWith("Welcome to ZooKeeper")
+                && !line.startsWith("JLine support")
+                && !line.equals("WATCHER::")
+                && !line.startsWith("WatchedEvent "))
+        .map(line ->
+            line.replaceAll("0x[0-9a-f]+", "0x#").replaceAll("time = .*", "time = #").strip())
         .toList();
   }
 

@@ -211,12 +211,11 @@ public final class Command {
     Map<String, String> environment = builder.environment();
     environment.keySet().retainAll(variables.keySet());
     // An inherited value keeps its bytes, even if this JVM's encoding can't represent them.
-    variables.forEach(
-        (name, value) -> {
-          if (!value.equals(environment.get(name))) {
-            environment.put(name, value);
-          }
-        });
+    variables.forEach((name, value) -> {
+      if (!value.equals(environment.get(name))) {
+        environment.put(name, value);
+      }
+    });
     return directory == null ? builder : builder.directory(directory.toFile());
   }
 

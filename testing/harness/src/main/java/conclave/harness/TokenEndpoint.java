@@ -117,7 +117,8 @@ public final class TokenEndpoint implements AutoCloseable {
   private String accessToken() {
     return webToken(
         """
-        {"aud":"https://storage.azure.com","iss":"https://sts.windows.net/tenant/","iat":1,"nbf":1,"exp":%s}"""
+        {"aud":"https://storage.azure.com","iss":"https://sts.windows.net/tenant/","iat":1,"nbf":1,"exp":%s}\
+        """
             .formatted(Instant.now().plus(lifetime).getEpochSecond()));
   }
 

@@ -40,12 +40,11 @@ class HarnessUseTest {
 
   private static List<String> filesWith(String... texts) {
     List<String> names = new ArrayList<>();
-    SOURCES.forEach(
-        (file, source) -> {
-          if (Stream.of(texts).anyMatch(source::contains)) {
-            names.add(file.getFileName().toString());
-          }
-        });
+    SOURCES.forEach((file, source) -> {
+      if (Stream.of(texts).anyMatch(source::contains)) {
+        names.add(file.getFileName().toString());
+      }
+    });
     return names;
   }
 

@@ -83,11 +83,8 @@ record EtcdDirectories() implements Artifact {
 
   private static void awaitAllNames(Installation members) {
     Keys keys = new Keys(members.port("a"));
-    members.eventually(
-        () ->
-            assertThat(keys.members())
-                .filteredOn(each -> each.contains("name"))
-                .hasSameSizeAs(NAMES));
+    members.eventually(() ->
+        assertThat(keys.members()).filteredOn(each -> each.contains("name")).hasSameSizeAs(NAMES));
   }
 
   private static void assertRecordedState(Installation members, String name) throws Exception {

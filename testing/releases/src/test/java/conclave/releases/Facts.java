@@ -78,11 +78,10 @@ final class Facts {
 
   Facts without(BiPredicate<String, String> isLeftOut) {
     Facts rest = new Facts();
-    bySubject.forEach(
-        (subject, all) ->
-            all.stream()
-                .filter(statement -> !isLeftOut.test(subject, statement))
-                .forEach(statement -> rest.add(subject, statement)));
+    bySubject.forEach((subject, all) ->
+        all.stream()
+            .filter(statement -> !isLeftOut.test(subject, statement))
+            .forEach(statement -> rest.add(subject, statement)));
     return rest;
   }
 
@@ -108,11 +107,10 @@ final class Facts {
   @Override
   public String toString() {
     StringBuilder text = new StringBuilder();
-    bySubject.forEach(
-        (subject, all) -> {
-          text.append(subject).append('\n');
-          all.forEach(statement -> text.append(INDENT).append(statement).append('\n'));
-        });
+    bySubject.forEach((subject, all) -> {
+      text.append(subject).append('\n');
+      all.forEach(statement -> text.append(INDENT).append(statement).append('\n'));
+    });
     return text.toString();
   }
 }

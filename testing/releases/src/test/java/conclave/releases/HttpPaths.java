@@ -59,21 +59,20 @@ final class HttpPaths implements Surface {
 
   @Override
   public Facts observe(Set<String> subjects) throws Exception {
-    return Deployment.observe(
-        deployment -> {
-          Facts facts = new Facts();
-          for (String subject : subjects) {
-            String[] portAndPath = subject.split(" ");
-            for (Http http : ports(portAndPath[0], deployment)) {
-              HttpResponse<String> page = http.get(portAndPath[1]);
-              describe(
-                  subject,
-                  page.statusCode() == WRONG_METHOD ? http.post(portAndPath[1], "?") : page,
-                  facts);
-            }
-          }
-          return facts;
-        });
+    return Deployment.observe(deployment -> {
+      Facts facts = new Facts();
+      for (String subject : subjects) {
+        String[] portAndPath = subject.split(" ");
+        for (Http http : ports(portAndPath[0], deployment)) {
+          HttpResponse<String> page = http.get(portAndPath[1]);
+          describe(
+              subject,
+              page.statusCode() == WRONG_METHOD ? http.post(portAndPath[1], "?") : page,
+              facts);
+        }
+      }
+      return facts;
+    });
   }
 
   /** Only the answers of the AdminServer depend on the role. */

@@ -51,11 +51,10 @@ final class Installation implements AutoCloseable {
       String[] parts = line.split("=");
       moved.put(parts[1], String.valueOf(opened.port(parts[0])));
     }
-    opened.edit(
-        text ->
-            PORT.matcher(text)
-                .replaceAll(port -> moved.getOrDefault(port.group(), port.group()))
-                .replace(Artifact.RECORDED_ROOT, opened.work.toString()));
+    opened.edit(text ->
+        PORT.matcher(text)
+            .replaceAll(port -> moved.getOrDefault(port.group(), port.group()))
+            .replace(Artifact.RECORDED_ROOT, opened.work.toString()));
     return opened;
   }
 

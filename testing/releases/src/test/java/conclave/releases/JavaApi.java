@@ -78,13 +78,12 @@ final class JavaApi implements Surface {
   /** Describes the types without the signatures that name another public type of Conclave. */
   Facts among(Set<String> names) {
     return observe(names)
-        .without(
-            (subject, statement) ->
-                OWN_TYPE
-                    .matcher(statement)
-                    .results()
-                    .map(MatchResult::group)
-                    .anyMatch(name -> !names.contains(name) && isPublic(name)));
+        .without((subject, statement) ->
+            OWN_TYPE
+                .matcher(statement)
+                .results()
+                .map(MatchResult::group)
+                .anyMatch(name -> !names.contains(name) && isPublic(name)));
   }
 
   private static boolean isPublic(String name) {
@@ -165,10 +164,9 @@ final class JavaApi implements Surface {
 
   private static boolean isOfObject(Method method) {
     return Stream.of(Object.class.getMethods())
-        .anyMatch(
-            inherited ->
-                inherited.getName().equals(method.getName())
-                    && Arrays.equals(inherited.getParameterTypes(), method.getParameterTypes()));
+        .anyMatch(inherited ->
+            inherited.getName().equals(method.getName())
+                && Arrays.equals(inherited.getParameterTypes(), method.getParameterTypes()));
   }
 
   private static boolean isExtensible(Class<?> type) {

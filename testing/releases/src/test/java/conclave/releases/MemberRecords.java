@@ -83,12 +83,11 @@ record MemberRecords() implements Artifact {
               .formatted(record.ensembleId(), record.predecessors(), record.successors()));
       record
           .members()
-          .forEach(
-              (id, entry) ->
-                  facts.add(
-                      folder,
-                      "member %d %s in generation %d"
-                          .formatted(id, entry.status(), entry.generation())));
+          .forEach((id, entry) ->
+              facts.add(
+                  folder,
+                  "member %d %s in generation %d"
+                      .formatted(id, entry.status(), entry.generation())));
       Invitation invitation = files(members, folder).invitation();
       facts.add(
           folder,

@@ -31,18 +31,17 @@ final class Metrics implements Surface {
 
   @Override
   public Facts observe(Set<String> subjects) throws Exception {
-    return Deployment.observe(
-        deployment -> {
-          Facts facts = new Facts();
-          for (ConclaveServer server : deployment.servers()) {
-            mntr(server).lines().forEach(line -> facts.add("mntr", mntrName(line)));
-            add("server", Http.at(server.metricsPort()), facts);
-            add("etcd", Http.at(server.etcdClientPort()), facts);
-          }
-          add("failover", deployment.controller(), facts);
-          addBackup(facts);
-          return facts;
-        });
+    return Deployment.observe(deployment -> {
+      Facts facts = new Facts();
+      for (ConclaveServer server : deployment.servers()) {
+        mntr(server).lines().forEach(line -> facts.add("mntr", mntrName(line)));
+        add("server", Http.at(server.metricsPort()), facts);
+        add("etcd", Http.at(server.etcdClientPort()), facts);
+      }
+      add("failover", deployment.controller(), facts);
+      addBackup(facts);
+      return facts;
+    });
   }
 
   /** A backup has all its metrics before it runs. */

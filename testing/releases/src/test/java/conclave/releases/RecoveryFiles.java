@@ -82,12 +82,11 @@ record RecoveryFiles() implements Artifact {
   private static String withChecksums(String text) {
     return TOKEN
         .matcher(text)
-        .replaceAll(
-            token -> {
-              CRC32 checksum = new CRC32();
-              checksum.update(Znodes.bytes(token.group(1) + token.group(3)));
-              return "$1-" + HexFormat.of().toHexDigits((int) checksum.getValue()) + "$2$3";
-            });
+        .replaceAll(token -> {
+          CRC32 checksum = new CRC32();
+          checksum.update(Znodes.bytes(token.group(1) + token.group(3)));
+          return "$1-" + HexFormat.of().toHexDigits((int) checksum.getValue()) + "$2$3";
+        });
   }
 
   /** Returns the options that the command prints for the other members. */
@@ -106,17 +105,17 @@ record RecoveryFiles() implements Artifact {
     StringBuilder config =
         new StringBuilder(
             """
-        pathsRelativeToFile=true
-        dataDir=data
-        tickTime=500
-        initLimit=6
-        syncLimit=4
-        preAllocSize=4
-        extendedTypesEnabled=true
-        admin.enableServer=false
-        etcdClientPortAddress=127.0.0.1
-        etcdClientPort=%d
-        """
+            pathsRelativeToFile=true
+            dataDir=data
+            tickTime=500
+            initLimit=6
+            syncLimit=4
+            preAllocSize=4
+            extendedTypesEnabled=true
+            admin.enableServer=false
+            etcdClientPortAddress=127.0.0.1
+            etcdClientPort=%d
+            """
                 .formatted(members.port("etcd" + id)));
     for (int each : IDS) {
       config.append(

@@ -118,16 +118,15 @@ final class StoredData {
     await()
         .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofMillis(5))
-        .until(
-            () -> {
-              client.blocking().setData("/snapshot", new byte[0], -1);
-              for (Path directory : directories) {
-                if (newestSnapshotZxid(directory) < first) {
-                  return false;
-                }
-              }
-              return true;
-            });
+        .until(() -> {
+          client.blocking().setData("/snapshot", new byte[0], -1);
+          for (Path directory : directories) {
+            if (newestSnapshotZxid(directory) < first) {
+              return false;
+            }
+          }
+          return true;
+        });
   }
 
   private static long newestSnapshotZxid(Path directory) throws IOException {

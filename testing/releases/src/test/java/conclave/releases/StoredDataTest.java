@@ -29,11 +29,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class StoredDataTest {
   static Stream<Arguments> standaloneDirectories() throws IOException {
     return Release.all().stream()
-        .flatMap(
-            release ->
-                Stream.of(
-                    arguments(release, StoredData.STOPPED),
-                    arguments(release, StoredData.RUNNING)));
+        .flatMap(release ->
+            Stream.of(
+                arguments(release, StoredData.STOPPED), arguments(release, StoredData.RUNNING)));
   }
 
   @ParameterizedTest
@@ -95,11 +93,10 @@ final class StoredDataTest {
       AtomicInteger number = new AtomicInteger();
       await()
           .atMost(Duration.ofSeconds(60))
-          .untilAsserted(
-              () ->
-                  assertRefused(
-                      anonymous.existsAndWatch("/" + number.incrementAndGet()),
-                      ErrorCode.BAD_ARGUMENTS));
+          .untilAsserted(() ->
+              assertRefused(
+                  anonymous.existsAndWatch("/" + number.incrementAndGet()),
+                  ErrorCode.BAD_ARGUMENTS));
     }
     if (hasKeys(release)) {
       for (String user : StoredData.keys(server).logIn("root").users()) {

@@ -67,15 +67,8 @@ final class Addresses {
     Long delayMs = planned.remove(sid);
     if (delayMs != null) {
       int move = moves.merge(sid, 1, Integer::sum);
-      scheduler.log(
-          () ->
-              "server "
-                  + sid
-                  + " moves to "
-                  + of(sid)
-                  + "; its name follows in "
-                  + delayMs
-                  + " ms");
+      scheduler.log(() ->
+          "server " + sid + " moves to " + of(sid) + "; its name follows in " + delayMs + " ms");
       scheduler.after(delayMs * Scheduler.MS, () -> published.merge(sid, move, Math::max));
     }
   }

@@ -72,12 +72,11 @@ final class ClientConnection implements Network.Handler {
   }
 
   void send(int xid, Request request) {
-    send(
-        out -> {
-          out.writeInt(xid);
-          out.writeInt(request.op().code());
-          request.write(out);
-        });
+    send(out -> {
+      out.writeInt(xid);
+      out.writeInt(request.op().code());
+      request.write(out);
+    });
   }
 
   /** See {@link Network.End#end(boolean)}. Does nothing to an attempt to connect. */

@@ -34,12 +34,11 @@ final class Comparison {
       }
       state
           .ephemerals()
-          .forEach(
-              (owner, paths) ->
-                  check(
-                      paths.isEmpty() || model.sessions().containsKey(owner),
-                      member,
-                      "ephemerals of an ended session: " + paths));
+          .forEach((owner, paths) ->
+              check(
+                  paths.isEmpty() || model.sessions().containsKey(owner),
+                  member,
+                  "ephemerals of an ended session: " + paths));
     }
   }
 

@@ -70,11 +70,10 @@ final class ElectionLink implements ElectionChannel, Network.Handler {
 
   @Override
   public void received(Object message) {
-    host.run(
-        () -> {
-          unread.add((byte[]) message);
-          read();
-        });
+    host.run(() -> {
+      unread.add((byte[]) message);
+      read();
+    });
   }
 
   private void read() {

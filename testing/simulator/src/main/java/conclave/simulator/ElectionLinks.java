@@ -49,15 +49,14 @@ final class ElectionLinks implements ElectionSockets, PeerRuntime {
             Stream.ofNullable(host.member.nextConfiguration()),
             Stream.of(host.member.configuration()))
         .flatMap(each -> each.config().members().values().stream())
-        .forEach(
-            member ->
-                all.put(
-                    member.serverId(),
-                    new ElectionPeers.Listed(
-                        member.addresses().stream()
-                            .map(at -> new HostPort(at.host(), at.electionPort()))
-                            .toList(),
-                        member.observer())));
+        .forEach(member ->
+            all.put(
+                member.serverId(),
+                new ElectionPeers.Listed(
+                    member.addresses().stream()
+                        .map(at -> new HostPort(at.host(), at.electionPort()))
+                        .toList(),
+                    member.observer())));
     return all;
   }
 

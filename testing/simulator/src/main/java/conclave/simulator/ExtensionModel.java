@@ -34,12 +34,11 @@ record ExtensionModel(TreeModel model) {
     ChildFilter filter =
         request instanceof Request.FilteredList list ? list.filter() : ChildFilter.ALL;
     TreeMap<String, TreeModel.Node> children = new TreeMap<>(ChildOrder::compare);
-    below.forEach(
-        (path, node) -> {
-          if (Paths.parent(path).equals(request.path()) && filter.accepts(node.ephemeralOwner())) {
-            children.put(Paths.name(path), node);
-          }
-        });
+    below.forEach((path, node) -> {
+      if (Paths.parent(path).equals(request.path()) && filter.accepts(node.ephemeralOwner())) {
+        children.put(Paths.name(path), node);
+      }
+    });
     if (request instanceof Request.GetChildrenPage asked && reply instanceof Reply.OfPage page) {
       Set<String> rest = children.tailMap(asked.after(), false).keySet();
       return shows(page.stat(), parent)
@@ -53,13 +52,11 @@ record ExtensionModel(TreeModel model) {
       return shows(list.stat(), parent)
           && areNamesOf(list.names(), children)
           && IntStream.range(0, children.size())
-              .allMatch(
-                  i -> {
-                    TreeModel.Node child =
-                        Objects.requireNonNull(children.get(list.names().get(i)));
-                    return shows(list.stats().get(i), child)
-                        && Arrays.hashCode(list.data().get(i)) == child.dataHash;
-                  });
+              .allMatch(i -> {
+                TreeModel.Node child = Objects.requireNonNull(children.get(list.names().get(i)));
+                return shows(list.stats().get(i), child)
+                    && Arrays.hashCode(list.data().get(i)) == child.dataHash;
+              });
     }
     return reply instanceof Reply.OfNamesAndStat list
         && shows(list.stat(), parent)

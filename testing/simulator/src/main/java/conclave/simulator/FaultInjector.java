@@ -227,11 +227,10 @@ final class FaultInjector {
     Options options = ensemble.options();
     boolean isKnown =
         members.stream()
-            .allMatch(
-                each ->
-                    each.state().isComplete
-                        && each.isUp()
-                        && each.replica().memberRecord().hasJoined(member.sid()));
+            .allMatch(each ->
+                each.state().isComplete
+                    && each.isUp()
+                    && each.replica().memberRecord().hasJoined(member.sid()));
     if (isKnown
         && options.isOneVersion()
         && !options.reconfigs

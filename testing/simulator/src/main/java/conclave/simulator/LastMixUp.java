@@ -124,16 +124,15 @@ final class LastMixUp {
         member.crash(CrashKind.KILL, downMs());
       }
     }
-    scheduler.log(
-        () ->
-            "MIX-UP mask=%s copy=%b twin=%s known=%b cold=%b features=%s"
-                .formatted(
-                    mask,
-                    !copy.isEmpty(),
-                    twinFeatures,
-                    isKnown,
-                    isColdStart,
-                    members.stream().map(Member::quorumFeatures).toList()));
+    scheduler.log(() ->
+        "MIX-UP mask=%s copy=%b twin=%s known=%b cold=%b features=%s"
+            .formatted(
+                mask,
+                !copy.isEmpty(),
+                twinFeatures,
+                isKnown,
+                isColdStart,
+                members.stream().map(Member::quorumFeatures).toList()));
     if (isKnown) {
       ensemble.mixUps().expect(MARKER, (twinFeatures & QuorumFeatures.IDENTITY) != 0);
     }

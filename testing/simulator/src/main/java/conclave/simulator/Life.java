@@ -123,9 +123,8 @@ final class Life {
         PROGRESS_MS,
         () ->
             census.members().stream()
-                .allMatch(
-                    each ->
-                        each.isUp() && each.replica().state().keys().keyspace().leaseCount() == 0),
+                .allMatch(each ->
+                    each.isUp() && each.replica().state().keys().keyspace().leaseCount() == 0),
         simulation::roles);
   }
 
@@ -213,9 +212,8 @@ final class Life {
     }
     settle();
     List<Member> all = census.members();
-    await(
-        () ->
-            all.stream().allMatch(one -> all.stream().allMatch(other -> census.knows(one, other))));
+    await(() ->
+        all.stream().allMatch(one -> all.stream().allMatch(other -> census.knows(one, other))));
   }
 
   /** Each of these servers must acknowledge a write, unless it is removed meanwhile. */
@@ -223,11 +221,10 @@ final class Life {
     long beforeZxid = ledger.lastZxid();
     acknowledged.clear();
     for (Member member : some) {
-      await(
-          () ->
-              census.spares().contains(member)
-                  || acknowledged.getOrDefault(member, 0L) > beforeZxid
-                      && Simulation.isServing(member));
+      await(() ->
+          census.spares().contains(member)
+              || acknowledged.getOrDefault(member, 0L) > beforeZxid
+                  && Simulation.isServing(member));
       if (!census.spares().contains(member)) {
         ledger.checkHasAllUpTo(Objects.requireNonNull(member.host()), beforeZxid);
       }
@@ -237,11 +234,10 @@ final class Life {
   /** Each of these servers must give that reason for having no leader. */
   void awaitReason(List<Member> some, Wait.Kind kind) {
     for (Member member : some) {
-      await(
-          () -> {
-            Wait reason = member.isUp() ? member.replica().waitReason() : null;
-            return reason != null && reason.kind() == kind;
-          });
+      await(() -> {
+        Wait reason = member.isUp() ? member.replica().waitReason() : null;
+        return reason != null && reason.kind() == kind;
+      });
     }
   }
 
@@ -257,11 +253,9 @@ final class Life {
       if (census.isLost(member)
           && running.stream()
               .anyMatch(other -> census.knows(other, member) && census.voters().contains(other))) {
-        await(
-            () ->
-                member.isUp()
-                    && (member.replica().waitReason() != null
-                        || member.replica().answersStaleReads()));
+        await(() ->
+            member.isUp()
+                && (member.replica().waitReason() != null || member.replica().answersStaleReads()));
       }
     }
   }
@@ -279,14 +273,13 @@ final class Life {
   }
 
   void log(String episode, List<Member> concerned) {
-    scheduler.log(
-        () ->
-            "OPERATOR "
-                + episode
-                + " "
-                + concerned.stream().map(Member::sid).toList()
-                + " voters="
-                + census.configuration().voters());
+    scheduler.log(() ->
+        "OPERATOR "
+            + episode
+            + " "
+            + concerned.stream().map(Member::sid).toList()
+            + " voters="
+            + census.configuration().voters());
   }
 
   /** Starts servers in random order, with pauses of up to that length. */
@@ -311,10 +304,8 @@ final class Life {
   static Membership listing(List<Member> servers, int voters) {
     return Membership.parse(
         servers.stream()
-            .map(
-                each ->
-                    InitialConfiguration.server(each.sid(), servers.indexOf(each) < voters)
-                        + ";2181")
+            .map(each ->
+                InitialConfiguration.server(each.sid(), servers.indexOf(each) < voters) + ";2181")
             .collect(Collectors.joining("\n")));
   }
 }

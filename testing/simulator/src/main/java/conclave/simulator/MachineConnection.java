@@ -165,10 +165,9 @@ final class MachineConnection implements ClientMachine.Connection, Network.Handl
 
   @Override
   public void closed() {
-    runIfOpen(
-        () -> {
-          closed = true;
-          receiver.closed();
-        });
+    runIfOpen(() -> {
+      closed = true;
+      receiver.closed();
+    });
   }
 }

@@ -104,11 +104,10 @@ final class MixUpChecker {
   /** Whether a log or a snapshot below that directory has the znode's path. */
   static boolean has(Member member, String marker, String directory) {
     return member.disk().files().entrySet().stream()
-        .anyMatch(
-            file ->
-                file.getKey().startsWith(directory)
-                    && file.getKey().getFileName().toString().matches("(log|snapshot)\\..*")
-                    && new String(file.getValue(), StandardCharsets.ISO_8859_1).contains(marker));
+        .anyMatch(file ->
+            file.getKey().startsWith(directory)
+                && file.getKey().getFileName().toString().matches("(log|snapshot)\\..*")
+                && new String(file.getValue(), StandardCharsets.ISO_8859_1).contains(marker));
   }
 
   static void checkHas(Member member, String marker, String directory) {

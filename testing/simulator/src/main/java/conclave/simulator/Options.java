@@ -415,11 +415,10 @@ public final class Options implements Cloneable {
   }
 
   public Options withFaults(long everyMs, Set<Kind> ofKinds) {
-    return with(
-        copy -> {
-          copy.faultEveryMs = everyMs;
-          copy.kinds = ofKinds;
-        });
+    return with(copy -> {
+      copy.faultEveryMs = everyMs;
+      copy.kinds = ofKinds;
+    });
   }
 
   Options withoutFaults() {
@@ -427,21 +426,19 @@ public final class Options implements Cloneable {
   }
 
   public Options withMembers(int newVoters, int newObservers) {
-    return with(
-        copy -> {
-          copy.voters = newVoters;
-          copy.observers = newObservers;
-          copy.weights &= newVoters >= 5;
-        });
+    return with(copy -> {
+      copy.voters = newVoters;
+      copy.observers = newObservers;
+      copy.weights &= newVoters >= 5;
+    });
   }
 
   public Options withLoad(int newClients, long newThinkMs, int newPipelined) {
-    return with(
-        copy -> {
-          copy.clients = newClients;
-          copy.thinkMs = newThinkMs;
-          copy.pipelined = newPipelined;
-        });
+    return with(copy -> {
+      copy.clients = newClients;
+      copy.thinkMs = newThinkMs;
+      copy.pipelined = newPipelined;
+    });
   }
 
   public Options withSyncLimit(int ticks) {
@@ -450,11 +447,10 @@ public final class Options implements Cloneable {
 
   /** Adds clients of the etcd API. All members have the same version. */
   public Options withKeyClients(int count) {
-    return with(
-        copy -> {
-          copy.keyClients = count;
-          copy.mixedVersions = false;
-        });
+    return with(copy -> {
+      copy.keyClients = count;
+      copy.mixedVersions = false;
+    });
   }
 
   /** Adds pages and ClickHouse Keeper's operations. */
@@ -469,11 +465,10 @@ public final class Options implements Cloneable {
 
   /** Gives members the directories of other ensembles, and of copies of this one. */
   public Options withMixUps() {
-    return with(
-        copy -> {
-          copy.mixUps = true;
-          copy.reconfigs = false;
-        });
+    return with(copy -> {
+      copy.mixUps = true;
+      copy.reconfigs = false;
+    });
   }
 
   /** Leaders hand over, and members stop as planned. */
@@ -482,21 +477,19 @@ public final class Options implements Cloneable {
   }
 
   Options withHistory(int newSnapCount, int newCommitLogCount) {
-    return with(
-        copy -> {
-          copy.snapCount = newSnapCount;
-          copy.commitLogCount = newCommitLogCount;
-        });
+    return with(copy -> {
+      copy.snapCount = newSnapCount;
+      copy.commitLogCount = newCommitLogCount;
+    });
   }
 
   /** Members are added and removed. All log, because an observer may become a voter. */
   public Options withReconfigs() {
-    return with(
-        copy -> {
-          copy.reconfigs = true;
-          copy.mixUps = false;
-          copy.weights = false;
-          copy.observersLog = true;
-        });
+    return with(copy -> {
+      copy.reconfigs = true;
+      copy.mixUps = false;
+      copy.weights = false;
+      copy.observersLog = true;
+    });
   }
 }

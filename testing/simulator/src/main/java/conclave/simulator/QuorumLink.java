@@ -205,11 +205,10 @@ final class QuorumLink implements Network.Handler, LearnerAdmission.Link {
     Network.End to = end;
     if (to != null) {
       delayedBytes += chunk.bytes().length;
-      host.batches.output(
-          () -> {
-            delayedBytes -= chunk.bytes().length;
-            sendInParts(to, chunk);
-          });
+      host.batches.output(() -> {
+        delayedBytes -= chunk.bytes().length;
+        sendInParts(to, chunk);
+      });
     }
   }
 
@@ -390,12 +389,11 @@ final class QuorumLink implements Network.Handler, LearnerAdmission.Link {
 
   /** Adds an input that is dropped if the link is closed before its batch. */
   private void inputIfOpen(Runnable input) {
-    host.input(
-        () -> {
-          if (links.isOpen(this)) {
-            input.run();
-          }
-        });
+    host.input(() -> {
+      if (links.isOpen(this)) {
+        input.run();
+      }
+    });
   }
 
   private void deliver(QuorumPacket packet) {
@@ -466,17 +464,16 @@ final class QuorumLink implements Network.Handler, LearnerAdmission.Link {
 
   void closed(String why) {
     // An input, so that the replica gets everything that has arrived before.
-    host.input(
-        () -> {
-          if (links.remove(this)) {
-            endTransfers();
-            if (number < 0) {
-              host.replica().leaderClosed(number, why);
-            } else if (isAdmitted) {
-              host.replica().learnerClosed(number);
-            }
-          }
-        });
+    host.input(() -> {
+      if (links.remove(this)) {
+        endTransfers();
+        if (number < 0) {
+          host.replica().leaderClosed(number, why);
+        } else if (isAdmitted) {
+          host.replica().learnerClosed(number);
+        }
+      }
+    });
   }
 
   private void discardIncoming() {

@@ -54,11 +54,10 @@ final class ServerConnection implements ClientLink, Network.Handler {
 
   @Override
   public void received(Object frame) {
-    clients.run(
-        () -> {
-          unread.addLast((byte[]) frame);
-          resume();
-        });
+    clients.run(() -> {
+      unread.addLast((byte[]) frame);
+      resume();
+    });
   }
 
   @Override
@@ -123,11 +122,10 @@ final class ServerConnection implements ClientLink, Network.Handler {
 
   @Override
   public void closeAfterClient() {
-    clients.run(
-        () -> {
-          session.disconnected();
-          clients.remove(this);
-        });
+    clients.run(() -> {
+      session.disconnected();
+      clients.remove(this);
+    });
   }
 
   // --- to the client

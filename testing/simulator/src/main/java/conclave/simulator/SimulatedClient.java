@@ -515,11 +515,10 @@ final class SimulatedClient implements Network.Listener {
     } else if (action < 30) {
       current.send(Xid.AUTH, new Request.Auth(0, "digest", new byte[] {'a', ':'}));
     } else if (action < 32) {
-      current.send(
-          unknown -> {
-            unknown.writeInt(++xid);
-            unknown.writeInt(Integer.MAX_VALUE);
-          });
+      current.send(unknown -> {
+        unknown.writeInt(++xid);
+        unknown.writeInt(Integer.MAX_VALUE);
+      });
     } else {
       requests.next().forEach(this::send);
     }

@@ -158,14 +158,12 @@ final class SimulatedClients extends SessionLoop {
 
   /** Also releases sessions with short timeouts, because simulated clients reconnect quickly. */
   void drainFor(long ms) {
-    run(
-        () -> {
-          admission.gate().drainUntil(host.member.monotonicMs() + ms);
-          admission.gate().steerUntil(host.member.monotonicMs() + ms, 1);
-          sessions()
-              .forEach(
-                  each -> each.release(EnumSet.complementOf(EnumSet.of(ClientTie.LOCAL_SESSION))));
-        });
+    run(() -> {
+      admission.gate().drainUntil(host.member.monotonicMs() + ms);
+      admission.gate().steerUntil(host.member.monotonicMs() + ms, 1);
+      sessions()
+          .forEach(each -> each.release(EnumSet.complementOf(EnumSet.of(ClientTie.LOCAL_SESSION))));
+    });
   }
 
   void end(boolean silently) {
@@ -209,26 +207,25 @@ final class SimulatedClients extends SessionLoop {
 
   /** Runs a task on the event loop, after the current one. */
   void run(Runnable task) {
-    host.run(
-        () -> {
-          tasks.addLast(task);
-          if (isRunning) {
-            return;
-          }
-          isRunning = true;
-          try {
-            while (!tasks.isEmpty()) {
-              wasPaused = isPaused();
-              tasks.removeFirst().run();
-            }
-          } finally {
-            isRunning = false;
-          }
-          releaseLater();
-          if (hasReady() || hasDeliveries()) {
-            settleSoon();
-          }
-        });
+    host.run(() -> {
+      tasks.addLast(task);
+      if (isRunning) {
+        return;
+      }
+      isRunning = true;
+      try {
+        while (!tasks.isEmpty()) {
+          wasPaused = isPaused();
+          tasks.removeFirst().run();
+        }
+      } finally {
+        isRunning = false;
+      }
+      releaseLater();
+      if (hasReady() || hasDeliveries()) {
+        settleSoon();
+      }
+    });
   }
 
   void runAfter(long us, Runnable task) {

@@ -161,19 +161,17 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
     boolean complete =
         found.standing() == conclave.storage.recovery.Member.Standing.WHOLE
             && !memberState.isEmptied;
-    log(
-        () ->
-            "finds %s accepted=%s current=%s%s %s"
-                .formatted(
-                    hex(recovered.lastZxid()),
-                    epochs.accepted(),
-                    epochs.current(),
-                    complete ? "" : " incomplete",
-                    recovered.warnings()));
-    check(
-        invariants ->
-            invariants.restarted(
-                member, recovered.lastZxid(), epochs.accepted(), epochs.current(), complete));
+    log(() ->
+        "finds %s accepted=%s current=%s%s %s"
+            .formatted(
+                hex(recovered.lastZxid()),
+                epochs.accepted(),
+                epochs.current(),
+                complete ? "" : " incomplete",
+                recovered.warnings()));
+    check(invariants ->
+        invariants.restarted(
+            member, recovered.lastZxid(), epochs.accepted(), epochs.current(), complete));
     memberState.isComplete = complete;
     recovered.state().attach(watches);
     reportedKeys = recovered.state().keys().keyspace();
@@ -307,26 +305,25 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
     if (!waits) {
       stateReplaced(snapshot.load(), true);
     }
-    log.execute(
-        () -> {
-          StateMachine state;
-          try {
-            state = snapshot.load();
-          } catch (DamagedException e) {
-            snapshot.close();
-            reload("can't load the snapshot", e);
-            return;
-          }
-          snapshot.close();
-          check(invariants -> invariants.installing(member, zxid));
-          if (ensemble.mutation().installs()) {
-            storage().install(state);
-          }
-          check(invariants -> invariants.installed(member, zxid));
-          if (waits) {
-            stateReplaced(state, true);
-          }
-        });
+    log.execute(() -> {
+      StateMachine state;
+      try {
+        state = snapshot.load();
+      } catch (DamagedException e) {
+        snapshot.close();
+        reload("can't load the snapshot", e);
+        return;
+      }
+      snapshot.close();
+      check(invariants -> invariants.installing(member, zxid));
+      if (ensemble.mutation().installs()) {
+        storage().install(state);
+      }
+      check(invariants -> invariants.installed(member, zxid));
+      if (waits) {
+        stateReplaced(state, true);
+      }
+    });
     ensemble.mutation().beforeInstallation(this);
   }
 
@@ -386,14 +383,13 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   @Override
   public void writeAnnouncements(byte[] table) {
     effect();
-    log.execute(
-        () -> {
-          try {
-            storage().memberFiles().announcements().write(table);
-          } catch (IOException e) {
-            log(() -> "can't store the announcements: " + e);
-          }
-        });
+    log.execute(() -> {
+      try {
+        storage().memberFiles().announcements().write(table);
+      } catch (IOException e) {
+        log(() -> "can't store the announcements: " + e);
+      }
+    });
   }
 
   @Override
@@ -404,14 +400,13 @@ final class SimulatedHost extends SimulatedProcess implements Host, Peers {
   @Override
   public void writeLaterLists(byte @Nullable [] claims) {
     effect();
-    log.execute(
-        () -> {
-          try {
-            storage().memberFiles().writeLaterLists(claims);
-          } catch (IOException e) {
-            log(() -> "can't store the later lists: " + e);
-          }
-        });
+    log.execute(() -> {
+      try {
+        storage().memberFiles().writeLaterLists(claims);
+      } catch (IOException e) {
+        log(() -> "can't store the later lists: " + e);
+      }
+    });
   }
 
   @Override

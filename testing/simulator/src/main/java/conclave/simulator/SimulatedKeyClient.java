@@ -206,17 +206,15 @@ final class SimulatedKeyClient {
     int request = ++requests;
     isWaiting = true;
     CompletableFuture<T> answer = new CompletableFuture<>();
-    answer.whenComplete(
-        (result, failure) ->
-            later(
-                () -> {
-                  boolean isExpected = isWaiting && request == requests;
-                  end(request);
-                  if (isExpected && failure == null) {
-                    answers++;
-                    onAnswer.accept(result);
-                  }
-                }));
+    answer.whenComplete((result, failure) ->
+        later(() -> {
+          boolean isExpected = isWaiting && request == requests;
+          end(request);
+          if (isExpected && failure == null) {
+            answers++;
+            onAnswer.accept(result);
+          }
+        }));
     later(() -> host.run(() -> admit(host, by -> call.apply(by, answer))));
     scheduler.after(TIMEOUT_US, () -> end(request));
   }

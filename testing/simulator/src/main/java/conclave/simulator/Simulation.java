@@ -260,11 +260,10 @@ public final class Simulation {
   private boolean isIdle() {
     return isAvailable(members)
         && members.stream()
-            .allMatch(
-                it ->
-                    hasAppliedAll(it)
-                        && it.replica().isIdle()
-                        && it.cpu().nowUs() == scheduler.nowUs());
+            .allMatch(it ->
+                hasAppliedAll(it)
+                    && it.replica().isIdle()
+                    && it.cpu().nowUs() == scheduler.nowUs());
   }
 
   void heal() {

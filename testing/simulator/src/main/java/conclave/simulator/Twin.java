@@ -27,12 +27,11 @@ final class Twin {
         original
             .options()
             .withLoad(0, 1, 1)
-            .with(
-                copy -> {
-                  copy.keyClients = 0;
-                  copy.observersLog = true;
-                  copy.subnet = 1;
-                });
+            .with(copy -> {
+              copy.keyClients = 0;
+              copy.observersLog = true;
+              copy.subnet = 1;
+            });
     Simulation twin = new Simulation(seed, options, original.mutation(), null);
     for (Member member : twin.members()) {
       member.uncheck();

@@ -60,11 +60,10 @@ class BesideZooKeeperTest {
         .withMembers(3, 2)
         .withLoad(10, 20, 16)
         .withoutFaults()
-        .with(
-            copy -> {
-              copy.mixedVersions = true;
-              copy.observerMasters = areHosted;
-            });
+        .with(copy -> {
+          copy.mixedVersions = true;
+          copy.observerMasters = areHosted;
+        });
   }
 
   private static void run(long seed, String cast, Options options) {
@@ -85,11 +84,10 @@ class BesideZooKeeperTest {
   private static Script calm(String cast, boolean areHosted) {
     Options options =
         SingleFaultTest.calm(3, 2)
-            .with(
-                copy -> {
-                  copy.mixedVersions = true;
-                  copy.observerMasters = areHosted;
-                });
+            .with(copy -> {
+              copy.mixedVersions = true;
+              copy.observerMasters = areHosted;
+            });
     Simulation simulation = simulation(1, cast, options);
     simulation.begin();
     simulation.awaitAvailable();

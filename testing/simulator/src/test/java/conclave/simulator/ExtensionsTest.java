@@ -66,14 +66,13 @@ class ExtensionsTest {
   void downgradeOfAVoterWithdrawsTheFlags() {
     assertThat(
             LongStream.rangeClosed(1, 40)
-                .mapToObj(
-                    seed ->
-                        trace(
-                            seed,
-                            Options.plain(seed, 3 * DURATION_MS)
-                                .withMembers(3, 1)
-                                .withFaults(10_000, Set.of(Options.Kind.KILL))
-                                .with(options -> options.upgrades = true)))
+                .mapToObj(seed ->
+                    trace(
+                        seed,
+                        Options.plain(seed, 3 * DURATION_MS)
+                            .withMembers(3, 1)
+                            .withFaults(10_000, Set.of(Options.Kind.KILL))
+                            .with(options -> options.upgrades = true)))
                 .filter(trace -> trace.stream().anyMatch(line -> line.contains("writes are off")))
                 .limit(3)
                 .count())

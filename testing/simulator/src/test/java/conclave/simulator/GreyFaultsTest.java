@@ -21,14 +21,13 @@ class GreyFaultsTest {
             .withFaults(
                 20_000,
                 EnumSet.of(Kind.PAUSE, Kind.ONE_WAY, Kind.PARTITION, Kind.POWER_CUT, Kind.CLIENT))
-            .with(
-                copy -> {
-                  copy.durationMs = durationMs;
-                  copy.greyFaults = true;
-                  copy.torn = false;
-                  copy.keyClients = seed % 3 == 0 ? 1 : 0;
-                  copy.observerMasters = seed % 10 == 0;
-                });
+            .with(copy -> {
+              copy.durationMs = durationMs;
+              copy.greyFaults = true;
+              copy.torn = false;
+              copy.keyClients = seed % 3 == 0 ? 1 : 0;
+              copy.observerMasters = seed % 10 == 0;
+            });
     return Simulation.run(seed, options, Script.trace());
   }
 

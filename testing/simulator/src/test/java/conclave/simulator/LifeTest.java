@@ -35,34 +35,30 @@ class LifeTest {
     VOTES_DESPITE_THE_RECORD(
         8,
         Ledger.DURABLE,
-        starting(
-            start ->
-                new Start(
-                    start.condition(),
-                    start.isPromiseLost(),
-                    start.invitation().withVote(),
-                    start.founding(),
-                    start.awaitsRecovery()))),
+        starting(start ->
+            new Start(
+                start.condition(),
+                start.isPromiseLost(),
+                start.invitation().withVote(),
+                start.founding(),
+                start.awaitsRecovery()))),
     NEW_MEMBERS_HAVE_NO_VOTE(
         75,
         Life.WAITS,
-        starting(
-            start ->
-                start.founding() == FoundingRule.NEVER
-                    ? new Start(
-                        Condition.INCOMPLETE, false, start.invitation(), start.founding(), true)
-                    : start)),
+        starting(start ->
+            start.founding() == FoundingRule.NEVER
+                ? new Start(Condition.INCOMPLETE, false, start.invitation(), start.founding(), true)
+                : start)),
     ALWAYS_AWAITS_A_RECOVERY(
         15,
         Life.WAITS,
-        starting(
-            start ->
-                new Start(
-                    start.condition(),
-                    start.isPromiseLost(),
-                    start.invitation(),
-                    start.founding(),
-                    true))),
+        starting(start ->
+            new Start(
+                start.condition(),
+                start.isPromiseLost(),
+                start.invitation(),
+                start.founding(),
+                true))),
     REDIALS_TOO_SELDOM(
         442,
         Ledger.DURABLE,
@@ -75,14 +71,13 @@ class LifeTest {
     FOUNDS_AS_EXISTING(
         85,
         Ledger.DURABLE,
-        starting(
-            start ->
-                new Start(
-                    start.condition(),
-                    start.isPromiseLost(),
-                    start.invitation(),
-                    FoundingRule.AFTER_LISTENING,
-                    start.awaitsRecovery()))),
+        starting(start ->
+            new Start(
+                start.condition(),
+                start.isPromiseLost(),
+                start.invitation(),
+                FoundingRule.AFTER_LISTENING,
+                start.awaitsRecovery()))),
     HIDES_THE_PREDECESSOR(
         14,
         Ledger.ONE_ENSEMBLE,
@@ -106,14 +101,13 @@ class LifeTest {
     JOINS_ANY_ENSEMBLE(
         7,
         Ledger.ONE_ENSEMBLE,
-        starting(
-            start ->
-                new Start(
-                    start.condition(),
-                    start.isPromiseLost(),
-                    new Invitation(start.invitation().mayVote(), 0, 0),
-                    start.founding(),
-                    start.awaitsRecovery())));
+        starting(start ->
+            new Start(
+                start.condition(),
+                start.isPromiseLost(),
+                new Invitation(start.invitation().mayVote(), 0, 0),
+                start.founding(),
+                start.awaitsRecovery())));
 
     /** Is tried first. */
     final long seed;
@@ -179,11 +173,10 @@ class LifeTest {
   void isFound(Planted fault) {
     OptionalLong showing =
         LongStream.concat(LongStream.of(fault.seed), LongStream.rangeClosed(1, 300))
-            .filter(
-                seed -> {
-                  Violation violation = run(seed, 1, fault.mutation).violation();
-                  return violation != null && violation.guarantee().equals(fault.guarantee);
-                })
+            .filter(seed -> {
+              Violation violation = run(seed, 1, fault.mutation).violation();
+              return violation != null && violation.guarantee().equals(fault.guarantee);
+            })
             .findFirst();
     assertThat(showing).isPresent();
 

@@ -14,11 +14,10 @@ class LongTransfersTest {
   private static final long FOR_GOOD_MS = 600_000;
   private static final Options OPTIONS =
       SingleFaultTest.calm(3, 0)
-          .with(
-              copy -> {
-                copy.proxies = true;
-                copy.windowBytes = 200;
-              });
+          .with(copy -> {
+            copy.proxies = true;
+            copy.windowBytes = 200;
+          });
 
   private Script script;
   private int leader;

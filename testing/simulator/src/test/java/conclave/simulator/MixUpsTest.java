@@ -106,12 +106,11 @@ class MixUpsTest {
       Mutation fault, long firstSeed, LongFunction<Options> options, String guarantee) {
     long seed =
         LongStream.range(firstSeed, firstSeed + MAX_SEEDS)
-            .filter(
-                each -> {
-                  Violation found =
-                      Simulation.run(each, options.apply(each), List.of(), fault, null).violation();
-                  return found != null && found.guarantee().equals(guarantee);
-                })
+            .filter(each -> {
+              Violation found =
+                  Simulation.run(each, options.apply(each), List.of(), fault, null).violation();
+              return found != null && found.guarantee().equals(guarantee);
+            })
             .findFirst()
             .orElseThrow(() -> new AssertionError("no seed breaks: " + guarantee));
     assertThat(

@@ -40,12 +40,11 @@ class MutantsTest {
           .withSyncLimit(2)
           .withHistory(installs ? 40 : 1000, installs ? 3 : 500)
           .withFaults(3_000, mutant.kinds())
-          .with(
-              copy -> {
-                copy.electionPauseMs = 10_000;
-                copy.leaderServes = true;
-                copy.durationMs = installs ? 15_000 : DURATION_MS;
-              });
+          .with(copy -> {
+            copy.electionPauseMs = 10_000;
+            copy.leaderServes = true;
+            copy.durationMs = installs ? 15_000 : DURATION_MS;
+          });
     }
     if (mutant == Mutant.SERVES_WITHOUT_A_LEADER || mutant == Mutant.FORGETS_WRITES) {
       drawn = drawn.with(copy -> copy.electionPauseMs = 0);

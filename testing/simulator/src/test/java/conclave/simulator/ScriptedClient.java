@@ -31,12 +31,11 @@ final class ScriptedClient implements Network.Handler {
   }
 
   void send(int xid, Request request) {
-    send(
-        out -> {
-          out.writeInt(xid);
-          out.writeInt(request.op().code());
-          request.write(out);
-        });
+    send(out -> {
+      out.writeInt(xid);
+      out.writeInt(request.op().code());
+      request.write(out);
+    });
   }
 
   private void send(Consumer<JuteWriter> body) {

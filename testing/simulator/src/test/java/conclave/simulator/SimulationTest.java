@@ -36,9 +36,8 @@ class SimulationTest {
           .map(line -> line.replaceAll("#.*", "").strip())
           .filter(line -> !line.isEmpty())
           .map(line -> line.split("\\s+"))
-          .map(
-              parts ->
-                  new Failed(Long.parseLong(parts[0]), Long.parseLong(parts[1]), parts.length > 2))
+          .map(parts ->
+              new Failed(Long.parseLong(parts[0]), Long.parseLong(parts[1]), parts.length > 2))
           .toList()
           .stream();
     }
@@ -106,14 +105,13 @@ class SimulationTest {
     assertThat(
             LongStream.range(0, 2_000)
                 .mapToObj(seed -> Options.any(seed, DURATION_MS))
-                .map(
-                    it ->
-                        List.of(
-                            it.life,
-                            it.lastingFaults,
-                            it.handOvers,
-                            it.isOneVersion(),
-                            it.keyClients > 0))
+                .map(it ->
+                    List.of(
+                        it.life,
+                        it.lastingFaults,
+                        it.handOvers,
+                        it.isOneVersion(),
+                        it.keyClients > 0))
                 .distinct())
         .hasSize(32);
   }

@@ -67,14 +67,13 @@ class SingleFaultTest {
         .withHistory(100_000, 500)
         .withSyncLimit(5)
         .withoutFaults()
-        .with(
-            copy -> {
-              copy.initLimitTicks = 10;
-              copy.leaderServes = true;
-              copy.weights = false;
-              copy.delayUs = 300;
-              copy.syncUs = 2_000;
-            });
+        .with(copy -> {
+          copy.initLimitTicks = 10;
+          copy.leaderServes = true;
+          copy.weights = false;
+          copy.delayUs = 300;
+          copy.syncUs = 2_000;
+        });
   }
 
   private void start(long seed, Options options) {
@@ -224,11 +223,10 @@ class SingleFaultTest {
     start(
         seed,
         calm(3, 1)
-            .with(
-                copy -> {
-                  copy.delayUs = 45_000;
-                  copy.syncUs = 70_000;
-                }));
+            .with(copy -> {
+              copy.delayUs = 45_000;
+              copy.syncUs = 70_000;
+            }));
     long epoch = epoch();
     for (int i = 0; i < 24; i++) {
       script.now(new Fault.Pause(i, 300));

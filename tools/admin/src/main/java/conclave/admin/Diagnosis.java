@@ -339,14 +339,13 @@ final class Diagnosis {
         .filter(seconds -> seconds > 0 && seconds < now.plus(MIN_CERTIFICATE_LIFE).getEpochSecond())
         .min(Comparator.naturalOrder())
         .map(Instant::ofEpochSecond)
-        .ifPresent(
-            expiry ->
-                add(
-                    Level.WARNING,
-                    Kind.CERTIFICATE,
-                    null,
-                    "a client's certificate %s at %s; `conclave status --security` names it"
-                        .formatted(expiry.isAfter(now) ? "expires" : "expired", expiry)));
+        .ifPresent(expiry ->
+            add(
+                Level.WARNING,
+                Kind.CERTIFICATE,
+                null,
+                "a client's certificate %s at %s; `conclave status --security` names it"
+                    .formatted(expiry.isAfter(now) ? "expires" : "expired", expiry)));
   }
 
   private void noteUnchecked(String what, Predicate<QueriedServer> applies) {

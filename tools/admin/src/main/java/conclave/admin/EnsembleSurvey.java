@@ -128,14 +128,13 @@ public final class EnsembleSurvey {
 
   private static List<String> summaries(List<QueriedServer> servers) {
     return servers.stream()
-        .map(
-            server ->
-                "%s %s %s %s"
-                    .formatted(
-                        server.role().word(),
-                        server.epoch(),
-                        server.figure(Figure.QUORUM_SIZE),
-                        server.state().members()))
+        .map(server ->
+            "%s %s %s %s"
+                .formatted(
+                    server.role().word(),
+                    server.epoch(),
+                    server.figure(Figure.QUORUM_SIZE),
+                    server.state().members()))
         .toList();
   }
 

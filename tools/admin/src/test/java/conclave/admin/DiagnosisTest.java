@@ -145,12 +145,12 @@ class DiagnosisTest {
                 .text())
         .isEqualTo(
             """
-        Verdict: critical; no voter may fail.
-          critical  follower:1: uses 105 % of maxTreeBytes
-          warning   only 2 of 3 voters are known to be up
-          warning   c:1: unreachable: connection refused
-          warning   follower:1: 20000 transactions behind the leader
-        """);
+            Verdict: critical; no voter may fail.
+              critical  follower:1: uses 105 % of maxTreeBytes
+              warning   only 2 of 3 voters are known to be up
+              warning   c:1: unreachable: connection refused
+              warning   follower:1: 20000 transactions behind the leader
+            """);
   }
 
   @Test

@@ -102,14 +102,13 @@ final class CommandReference {
       }
     }
     StringJoiner links = new StringJoiner(",\n", "\nShared options: ", ".\n").setEmptyValue("");
-    shared.forEach(
-        (name, options) -> {
-          Help help = new Help(spec, Help.defaultColorScheme(Ansi.OFF));
-          String title = "## " + Character.toUpperCase(name.charAt(0)) + name.substring(1) + "\n\n";
-          sharedSections.putIfAbsent(name, title + block(help.optionListExcludingGroups(options)));
-          options.forEach(spec::remove);
-          links.add("[%s](shared-options.md#%s)".formatted(name, name));
-        });
+    shared.forEach((name, options) -> {
+      Help help = new Help(spec, Help.defaultColorScheme(Ansi.OFF));
+      String title = "## " + Character.toUpperCase(name.charAt(0)) + name.substring(1) + "\n\n";
+      sharedSections.putIfAbsent(name, title + block(help.optionListExcludingGroups(options)));
+      options.forEach(spec::remove);
+      links.add("[%s](shared-options.md#%s)".formatted(name, name));
+    });
     return block(command.getUsageMessage(Ansi.OFF).strip()) + links;
   }
 

@@ -129,11 +129,10 @@ class ArchitectureTest {
         new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             // The jars of the testkit and of failover contain relocated copies of other modules.
-            .withImportOption(
-                location ->
-                    !location.contains("/testkit/target/")
-                        && !location.contains("/conclave-testkit-")
-                        && !location.contains("/failover/shaded/"))
+            .withImportOption(location ->
+                !location.contains("/testkit/target/")
+                    && !location.contains("/conclave-testkit-")
+                    && !location.contains("/failover/shaded/"))
             .importPackages("conclave");
   }
 

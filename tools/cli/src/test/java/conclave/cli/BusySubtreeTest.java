@@ -31,12 +31,11 @@ class BusySubtreeTest {
     TOOLS.queue("/quiet", 200, 0);
     AtomicBoolean isBusy = new AtomicBoolean(true);
     CompletableFuture<?> consumer =
-        CompletableFuture.runAsync(
-            () -> {
-              while (isBusy.get()) {
-                TOOLS.client.delete("/busy/i-%010d".formatted(TOOLS.enqueue("/busy") - 200)).join();
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          while (isBusy.get()) {
+            TOOLS.client.delete("/busy/i-%010d".formatted(TOOLS.enqueue("/busy") - 200)).join();
+          }
+        });
     try {
       TOOLS.run(captured, 0, ANONYMOUS, "shell", "export", "/quiet");
       assertThat(captured.err()).doesNotContain(CHANGED);

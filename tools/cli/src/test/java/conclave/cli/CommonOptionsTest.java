@@ -37,22 +37,21 @@ class CommonOptionsTest {
   @Tag("full")
   void eachTraitBringsItsOptions() {
     SoftAssertions softly = new SoftAssertions();
-    COMMANDS.forEach(
-        (name, spec) -> {
-          Set<Trait> traits = CommandTable.ROWS.getOrDefault(name, Set.of());
-          var options = softly.assertThat(spec.optionsMap().keySet()).as(name);
-          if (traits.contains(Trait.CONNECTS)) {
-            options.containsAll(FOR_CONNECTIONS);
-          } else {
-            options.doesNotContain("--server");
-          }
-          if (traits.contains(Trait.REPORTS)) {
-            options.contains("--json");
-          }
-          if (traits.contains(Trait.DESTROYS)) {
-            options.contains("--dry-run");
-          }
-        });
+    COMMANDS.forEach((name, spec) -> {
+      Set<Trait> traits = CommandTable.ROWS.getOrDefault(name, Set.of());
+      var options = softly.assertThat(spec.optionsMap().keySet()).as(name);
+      if (traits.contains(Trait.CONNECTS)) {
+        options.containsAll(FOR_CONNECTIONS);
+      } else {
+        options.doesNotContain("--server");
+      }
+      if (traits.contains(Trait.REPORTS)) {
+        options.contains("--json");
+      }
+      if (traits.contains(Trait.DESTROYS)) {
+        options.contains("--dry-run");
+      }
+    });
     softly.assertAll();
   }
 

@@ -121,21 +121,21 @@ class ConsoleCommandTest {
         Files.writeString(
             home.resolve("zoo.cfg"),
             """
-        dataDir=%1$s/data
-        secureClientPort=0
-        secureClientPortAddress=127.0.0.1
-        etcdClientPort=%3$s
-        sslEtcd=true
-        console.port=0
-        console.ssl=true
-        console.needClientAuth=true
-        ssl.keyStore.location=%2$s
-        ssl.keyStore.password=password
-        ssl.trustStore.location=%1$s/root.pem
-        X509AuthenticationProvider.superUser=CN=root
-        authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
-        fips-mode=false
-        """
+            dataDir=%1$s/data
+            secureClientPort=0
+            secureClientPortAddress=127.0.0.1
+            etcdClientPort=%3$s
+            sslEtcd=true
+            console.port=0
+            console.ssl=true
+            console.needClientAuth=true
+            ssl.keyStore.location=%2$s
+            ssl.keyStore.password=password
+            ssl.trustStore.location=%1$s/root.pem
+            X509AuthenticationProvider.superUser=CN=root
+            authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider
+            fips-mode=false
+            """
                 .formatted(home, store, etcdPort));
     try (ChildProcess server =
         start("-Djava.security.auth.login.config=" + jaas, "server", config.toString())) {

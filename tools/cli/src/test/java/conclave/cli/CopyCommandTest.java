@@ -203,11 +203,10 @@ class CopyCommandTest {
     } while (zxid(FROM) < ahead);
     assertThat(copy(0, "/moved").split("changes written"))
         .hasSize(2)
-        .allSatisfy(
-            part ->
-                assertThat(part)
-                    .contains("Fencing tokens fall", "/moved/lock: ", "conclave restore")
-                    .contains("ClickHouse", "/moved/metadata: version 1 becomes 0"));
+        .allSatisfy(part ->
+            assertThat(part)
+                .contains("Fencing tokens fall", "/moved/lock: ", "conclave restore")
+                .contains("ClickHouse", "/moved/metadata: version 1 becomes 0"));
     assertThat(Json.parseObject(copy(0, "/moved", "--json")).get("consequences").toString())
         .contains("kind=fencingTokens", "kind=versions", "path=/moved/metadata");
     assertThat(FROM.run(captured, 0, ANONYMOUS, "copy", "/moved", "/moved-within"))

@@ -75,16 +75,15 @@ class ElectAndBarrierCommandsTest extends CommandsAgainstAServer {
   void barrierMembersStartAndExitTogether() throws Exception {
     Path log = dir.resolve("log");
     CompletableFuture<Integer> one =
-        CompletableFuture.supplyAsync(
-            () ->
-                run(
-                    "barrier",
-                    "-n",
-                    "2",
-                    "/barriers/i",
-                    "sh",
-                    "-c",
-                    "echo begin >> " + log + "; exit 3"));
+        CompletableFuture.supplyAsync(() ->
+            run(
+                "barrier",
+                "-n",
+                "2",
+                "/barriers/i",
+                "sh",
+                "-c",
+                "echo begin >> " + log + "; exit 3"));
     await().atMost(SOON).until(() -> client.exists("/barriers/i").join().isPresent());
     assertThat(log).doesNotExist();
     int two =

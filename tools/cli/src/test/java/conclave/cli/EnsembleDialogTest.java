@@ -59,10 +59,9 @@ class EnsembleDialogTest {
           .refuseBesideOrphans();
 
       Files.writeString(layout.members().get(1).pidFile(), own.pid() + "\n");
-      assertThatThrownBy(
-              () ->
-                  new RunningEnsemble(layout, Main.class.getName(), ClientOptions.defaults())
-                      .refuseBesideOrphans())
+      assertThatThrownBy(() ->
+              new RunningEnsemble(layout, Main.class.getName(), ClientOptions.defaults())
+                  .refuseBesideOrphans())
           .hasMessageContaining(directory.toString())
           .hasMessageEndingWith("kill " + own.pid());
     }
@@ -80,14 +79,13 @@ class EnsembleDialogTest {
     EnsembleDialog running =
         new EnsembleDialog(ensemble, orders, new PrintStream(out, true, StandardCharsets.UTF_8));
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                running.run();
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        new Thread(() -> {
+          try {
+            running.run();
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
     try (occupied) {
       running.start();
       assertThat(text()).contains("ROLE", "leader", "follower", layout.connectString());

@@ -123,10 +123,9 @@ class EveryCommandTest {
   /** A command that the table lacks counts as one that connects. */
   static Stream<String> connecting() {
     return CommandTable.actual().keySet().stream()
-        .filter(
-            name ->
-                !CommandTable.ROWS.containsKey(name)
-                    || CommandTable.ROWS.get(name).contains(Trait.CONNECTS));
+        .filter(name ->
+            !CommandTable.ROWS.containsKey(name)
+                || CommandTable.ROWS.get(name).contains(Trait.CONNECTS));
   }
 
   @ParameterizedTest

@@ -100,15 +100,14 @@ final class EveryRead {
         .results()
         .map(link -> link.group(1))
         .filter(path -> !path.matches(".*(restore|reset|shed_connections)"))
-        .forEach(
-            path ->
-                all.add(
-                    new Query(
-                        server.adminPort,
-                        http("GET", path, ""),
-                        false,
-                        // The last two are for administrators, and an open root has none.
-                        path.matches(".*(snapshot|certificates|clients)"))));
+        .forEach(path ->
+            all.add(
+                new Query(
+                    server.adminPort,
+                    http("GET", path, ""),
+                    false,
+                    // The last two are for administrators, and an open root has none.
+                    path.matches(".*(snapshot|certificates|clients)"))));
     addConsole(server, session, all);
     addEtcd(server, all);
     return all;
@@ -144,25 +143,19 @@ final class EveryRead {
         String query =
             methods.object("get").objects("parameters").stream()
                 .map(reference -> definitions.object(Paths.name(reference.text("$ref"))))
-                .filter(
-                    each ->
-                        each.text("in").equals("query")
-                            && (each.isTrue("required")
-                                || arguments.containsKey(each.text("name"))))
+                .filter(each ->
+                    each.text("in").equals("query")
+                        && (each.isTrue("required") || arguments.containsKey(each.text("name"))))
                 .map(each -> each.text("name"))
                 .map(name -> name + "=" + requireNonNull(arguments.get(name), name))
                 .collect(Collectors.joining("&", "?", ""));
         Stream.of(PARENT, LARGEST)
             .map(znode -> "/api/v1" + path.replace("/{path}", znode) + query)
             .distinct()
-            .forEach(
-                url ->
-                    all.add(
-                        new Query(
-                            server.consolePort,
-                            http("GET", url, ""),
-                            path.equals("/events"),
-                            true)));
+            .forEach(url ->
+                all.add(
+                    new Query(
+                        server.consolePort, http("GET", url, ""), path.equals("/events"), true)));
       }
     }
   }
@@ -175,14 +168,13 @@ final class EveryRead {
             .map(name -> "/v3/" + name)
             .filter(ETCD_WRITES.asMatchPredicate().negate())
             .sorted()
-            .forEach(
-                path ->
-                    all.add(
-                        new Query(
-                            server.etcdPort,
-                            http("POST", path, etcdBody(path)),
-                            path.endsWith("watch"),
-                            true)));
+            .forEach(path ->
+                all.add(
+                    new Query(
+                        server.etcdPort,
+                        http("POST", path, etcdBody(path)),
+                        path.endsWith("watch"),
+                        true)));
     // A transaction that writes is executed by the replica, and its reply waits for the commit.
     for (String first : List.of("", "{\"request_delete_range\":{\"key\":\"eA==\"}},")) {
       for (int limit : List.of(0, 5_000)) {

@@ -176,14 +176,13 @@ final class KindOfEnsemble implements AutoCloseable {
     options.addAll(
         List.of("--cacert=" + certificate, "--cert=" + certificate, "--cert-key=" + key));
     return Stream.of("--", "--peer-")
-        .flatMap(
-            prefix ->
-                Stream.of(
-                        "cert-file=" + certificate,
-                        "key-file=" + key,
-                        "trusted-ca-file=" + certificate,
-                        "client-cert-auth")
-                    .map(prefix::concat))
+        .flatMap(prefix ->
+            Stream.of(
+                    "cert-file=" + certificate,
+                    "key-file=" + key,
+                    "trusted-ca-file=" + certificate,
+                    "client-cert-auth")
+                .map(prefix::concat))
         .toList();
   }
 

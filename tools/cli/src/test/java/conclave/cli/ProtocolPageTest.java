@@ -80,11 +80,10 @@ class ProtocolPageTest {
   @Test
   void namesTheFirstReleaseOfEachFeature() throws IOException {
     for (List<String> row : table("| feature | bit |")) {
-      RELEASED.forEach(
-          (release, features) ->
-              assertThat(minor(row.get(2)) <= minor(release))
-                  .as("%s in %s", row.get(0), release)
-                  .isEqualTo((features & mask(row)) != 0));
+      RELEASED.forEach((release, features) ->
+          assertThat(minor(row.get(2)) <= minor(release))
+              .as("%s in %s", row.get(0), release)
+              .isEqualTo((features & mask(row)) != 0));
     }
   }
 

@@ -45,10 +45,10 @@ class RecordedProcessesTest {
         write(
             "jdk/bin/java",
             """
-        #!/bin/bash
-        [[ $* == *" script-settings "* ]] || exec echo "$@"
-        exec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' "${@: -3}"
-        """
+            #!/bin/bash
+            [[ $* == *" script-settings "* ]] || exec echo "$@"
+            exec '%s/bin/java' -XX:TieredStopAtLevel=1 -cp '%s' "${@: -3}"
+            """
                 .formatted(System.getProperty("java.home"), System.getProperty("java.class.path")));
     assertThat(java.toFile().setExecutable(true)).isTrue();
     write("zoo.cfg", "dataDir=" + home.resolve("data") + "\n");

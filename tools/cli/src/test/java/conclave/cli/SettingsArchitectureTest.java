@@ -50,9 +50,8 @@ class SettingsArchitectureTest {
     for (String group : List.of("core", "server", "libraries", "tools")) {
       try (Stream<Path> modules = Files.list(ROOT.resolve(group))) {
         modules
-            .filter(
-                module ->
-                    !module.endsWith("bench") && Files.isDirectory(module.resolve("src/main/java")))
+            .filter(module ->
+                !module.endsWith("bench") && Files.isDirectory(module.resolve("src/main/java")))
             .forEach(module -> folders.add(ROOT.relativize(module) + "/src/main/java"));
       }
     }

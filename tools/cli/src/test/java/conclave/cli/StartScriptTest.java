@@ -98,16 +98,16 @@ class StartScriptTest {
       delimiter = '|',
       textBlock =
           """
-    0::/pod/server       | pod/server/cpu.max       | 25000 100000 |                         | true
-    0::/pod/server       | pod/cpu.max              | 2500 10000   |                         | true
-    0::/                 | cpu.max                  | max 100000   |                         | false
-    0::/                 | cpu.max                  | 50000 50000  |                         | false
-    0::/                 | cpu.weight               | 10           |                         | false
-    3:cpu,cpuacct:/hosts | cpu/cpu.cfs_quota_us     | 25000        |                         | true
-    3:cpu,cpuacct:/      | cpu/cpu.cfs_quota_us     | -1           |                         | false
-    0::/                 | cpu.max                  | 25000 100000 | -XX:TieredStopAtLevel=4 | false
-    0::/                 | cpu.max                  | 25000 100000 | -XX:-TieredCompilation  | false
-    """)
+          0::/pod/server       | pod/server/cpu.max       | 25000 100000 |                         | true
+          0::/pod/server       | pod/cpu.max              | 2500 10000   |                         | true
+          0::/                 | cpu.max                  | max 100000   |                         | false
+          0::/                 | cpu.max                  | 50000 50000  |                         | false
+          0::/                 | cpu.weight               | 10           |                         | false
+          3:cpu,cpuacct:/hosts | cpu/cpu.cfs_quota_us     | 25000        |                         | true
+          3:cpu,cpuacct:/      | cpu/cpu.cfs_quota_us     | -1           |                         | false
+          0::/                 | cpu.max                  | 25000 100000 | -XX:TieredStopAtLevel=4 | false
+          0::/                 | cpu.max                  | 25000 100000 | -XX:-TieredCompilation  | false
+          """)
   void aLowCpuLimitChoosesTheQuickCompiler(
       String cgroup, String file, String limit, String flag, boolean isChosen) throws Exception {
     Path mount = home.resolve("cgroups");

@@ -161,18 +161,18 @@ class ThreadShortageTest {
   private ChildProcess startActiveController(Http status, String health) throws Exception {
     String text =
         """
-    ensemble: localhost:%d
-    parent: /failover
-    secretFile: %s
-    nodes:
-      a: {address: "127.0.0.1:%3$d", controller: "127.0.0.1:%3$d"}
-    health: {%4$s, interval: 200ms}
-    hooks:
-      becomeActive: {command: "true"}
-      becomeStandby: {command: "true"}
-    fencing:
-      - graceful: {timeout: 1s}
-    """
+        ensemble: localhost:%d
+        parent: /failover
+        secretFile: %s
+        nodes:
+          a: {address: "127.0.0.1:%3$d", controller: "127.0.0.1:%3$d"}
+        health: {%4$s, interval: 200ms}
+        hooks:
+          becomeActive: {command: "true"}
+          becomeStandby: {command: "true"}
+        fencing:
+          - graceful: {timeout: 1s}
+        """
             .formatted(
                 server.server().clientPort(),
                 Files.writeString(dir.resolve("secret"), "secret"),

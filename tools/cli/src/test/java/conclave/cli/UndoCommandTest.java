@@ -346,14 +346,13 @@ class UndoCommandTest {
     assertThat(client.exists("/big").join()).isEmpty();
     AtomicBoolean done = new AtomicBoolean();
     CompletableFuture<Integer> worker =
-        CompletableFuture.supplyAsync(
-            () -> {
-              int version = 0;
-              while (!done.get()) {
-                client.setData("/elsewhere", null, version++).join().orThrow();
-              }
-              return version;
-            });
+        CompletableFuture.supplyAsync(() -> {
+          int version = 0;
+          while (!done.get()) {
+            client.setData("/elsewhere", null, version++).join().orThrow();
+          }
+          return version;
+        });
     try {
       assertThat(undo(0, "/big", moment, "-y")).contains("10001 of 10001");
       assertThat(run(0, "history", "-r", "/big").lines()).hasSize(30_003);

@@ -292,12 +292,11 @@ class WithdrawalTest {
         Stream.of(1, 2, 3)
             .map(id -> home.resolve("127.0.0." + id + "/data/conclave.withdrawn"))
             .toList();
-    ensemble.restart(
-        () -> {
-          for (Path file : files) {
-            Files.copy(home.resolve("authority/withdrawn.txt"), file);
-          }
-        });
+    ensemble.restart(() -> {
+      for (Path file : files) {
+        Files.copy(home.resolve("authority/withdrawn.txt"), file);
+      }
+    });
     assertRefusedEverywhere("stolen admin");
     assertThat(as("admin", 0, "status")).contains("replaces the ensemble's list");
     assertThat(cert(1, "revoke --apply --exactly")).contains("Ended a withdrawal of 127.0.0.1.");
@@ -318,13 +317,12 @@ class WithdrawalTest {
     cert(0, "revoke in-list");
     as("stolen in-file", 0, "ls", "/");
 
-    ensemble.restart(
-        () -> {
-          for (int id = 1; id <= 3; id++) {
-            Files.writeString(
-                home.resolve(KindOfEnsemble.host(id) + "/data/conclave.also-withdrawn"), outdated);
-          }
-        });
+    ensemble.restart(() -> {
+      for (int id = 1; id <= 3; id++) {
+        Files.writeString(
+            home.resolve(KindOfEnsemble.host(id) + "/data/conclave.also-withdrawn"), outdated);
+      }
+    });
 
     assertRefusedEverywhere("stolen in-file");
     assertRefusedEverywhere("stolen in-list");
@@ -463,11 +461,10 @@ class WithdrawalTest {
   void aPasswordThatWasSetByHandIsWithdrawnToo() throws Throwable {
     cert(0, "client web --path /web");
     String setting = "superDigest=" + Identities.digest("SHA1", "super:by-hand");
-    ensemble.restart(
-        () ->
-            Files.writeString(
-                ensemble.config(),
-                Files.readString(ensemble.config()).replaceAll("superDigest=.*", setting)));
+    ensemble.restart(() ->
+        Files.writeString(
+            ensemble.config(),
+            Files.readString(ensemble.config()).replaceAll("superDigest=.*", setting)));
     String[] asSuperUser = {
       "create",
       "--profile=" + profile("web"),

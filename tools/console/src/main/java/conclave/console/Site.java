@@ -81,10 +81,9 @@ final class Site implements AutoCloseable {
     router = new Router(workers, memory, options.heap(), port.isReadOnly(), admission);
 
     WithdrawalCheck withdrawals =
-        new WithdrawalCheck(
-            call ->
-                overseers.withPasswords(
-                    call, options.backend().own().at(members.servers(options.backend().own()))));
+        new WithdrawalCheck(call ->
+            overseers.withPasswords(
+                call, options.backend().own().at(members.servers(options.backend().own()))));
 
     new LoginApi(options, visitors, gateway, admission).addTo(router);
     new ZnodeApi(visitors).addTo(router);

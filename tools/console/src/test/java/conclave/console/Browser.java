@@ -175,10 +175,9 @@ final class Browser implements AutoCloseable {
   List<String> errors() {
     return driver.manage().logs().get("browser").getAll().stream()
         .map(LogEntry::getMessage)
-        .filter(
-            line ->
-                !line.matches("\\S*/api/v1/\\S* - Failed to load resource.*")
-                    && !line.contains("beforeunload"))
+        .filter(line ->
+            !line.matches("\\S*/api/v1/\\S* - Failed to load resource.*")
+                && !line.contains("beforeunload"))
         .toList();
   }
 
@@ -210,10 +209,10 @@ final class Browser implements AutoCloseable {
     return (List<?>)
         driver.executeScript(
             """
-        return axe.run({resultTypes: ["violations"], preload: false}).then(({violations}) => violations
-          .filter(({impact}) => impact === "serious" || impact === "critical")
-          .map(({id, nodes}) => id + ": " + nodes[0].html));
-        """);
+            return axe.run({resultTypes: ["violations"], preload: false}).then(({violations}) => violations
+              .filter(({impact}) => impact === "serious" || impact === "critical")
+              .map(({id, nodes}) => id + ": " + nodes[0].html));
+            """);
   }
 
   @Override

@@ -145,12 +145,11 @@ class DataPageTest extends PageFixture {
       open("data?path=/busy").click("Pause").click("Export…");
       AtomicBoolean isBusy = new AtomicBoolean(true);
       CompletableFuture<?> writer =
-          CompletableFuture.runAsync(
-              () -> {
-                while (isBusy.get()) {
-                  client.setData("/busy/999", null).join();
-                }
-              });
+          CompletableFuture.runAsync(() -> {
+            while (isBusy.get()) {
+              client.setData("/busy/999", null).join();
+            }
+          });
       try {
         browser
             .click("Download")

@@ -60,11 +60,10 @@ class KeysTest {
     api.put("key?key=shared", "").refused("not-found");
     api.post("key?key=shared", "").ok();
     IntStream.range(0, 8)
-        .mapToObj(
-            i ->
-                CompletableFuture.runAsync(
-                    () -> IntStream.range(0, 4).forEach(j -> api.put("key?key=shared", "v").ok()),
-                    task -> new Thread(task).start()))
+        .mapToObj(i ->
+            CompletableFuture.runAsync(
+                () -> IntStream.range(0, 4).forEach(j -> api.put("key?key=shared", "v").ok()),
+                task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
     assertThat(api.get("key?key=shared").json().number("version")).isEqualTo(33);

@@ -60,15 +60,14 @@ class ManyStreamsTest {
       }
       receive(selector, znodes, STREAMS);
       IntStream.range(0, CHANGES)
-          .forEach(
-              change ->
-                  timer.schedule(
-                      () -> {
-                        writtenNanos.set(change, System.nanoTime());
-                        writer.setData("/n" + change % znodes, null);
-                      },
-                      10L * change,
-                      TimeUnit.MILLISECONDS));
+          .forEach(change ->
+              timer.schedule(
+                  () -> {
+                    writtenNanos.set(change, System.nanoTime());
+                    writer.setData("/n" + change % znodes, null);
+                  },
+                  10L * change,
+                  TimeUnit.MILLISECONDS));
       receive(selector, znodes, STREAMS + (long) CHANGES * STREAMS / znodes);
       for (SelectionKey key : selector.keys()) {
         assertThat(((Reader) key.attachment()).next).isBetween(CHANGES, CHANGES + znodes - 1);

@@ -84,9 +84,8 @@ final class OpenApi {
       assertThat(new Fields(object).names())
           .as(where)
           .isSubsetOf(schema.object("properties").names());
-      object.forEach(
-          (name, member) ->
-              check(where + " " + name, schema.object("properties").object((String) name), member));
+      object.forEach((name, member) ->
+          check(where + " " + name, schema.object("properties").object((String) name), member));
     } else if (value instanceof List<?> items) {
       items.forEach(item -> check(where, schema.object("items"), item));
     } else if (schema.has("enum")) {

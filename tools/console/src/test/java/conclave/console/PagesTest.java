@@ -37,7 +37,8 @@ class PagesTest {
         "pool": {"min": 4, "max": 32, "idleTimeoutMs": 60000},
         "replicas": ["db2.example.com", "db3.example.com"],
         "readOnly": false
-      }""";
+      }\
+      """;
 
   @TempDir private static Path home;
   private static ThreeServers ensemble;
@@ -473,10 +474,8 @@ class PagesTest {
         client.ensurePath(parent).join();
         Transaction transaction = client.transaction();
         IntStream.range(1_000 * batch, 1_000 * (batch + 1))
-            .forEach(
-                i ->
-                    transaction.create(
-                        parent + "/n" + (1_000_000 + i), null, CreateMode.PERSISTENT));
+            .forEach(i ->
+                transaction.create(parent + "/n" + (1_000_000 + i), null, CreateMode.PERSISTENT));
         transaction.commit().join().orThrow();
       }
       browser

@@ -19,21 +19,19 @@ interface ProgramsContract {
   /** Returns each recipe as its application, role, total, and its entries' hosts and labels. */
   private static List<String> lines(Api api, String target) {
     return api.get(target).json().objects("recipes").stream()
-        .map(
-            recipe ->
-                recipe.text("application", "-")
-                    + " "
-                    + recipe.text("role", recipe.text("kind"))
-                    + " "
-                    + recipe.number("total")
-                    + recipe.objects("entries").stream()
-                        .map(
-                            entry ->
-                                (entry.isTrue("holds") ? " *" : " ")
-                                    + entry.text("host", "")
-                                    + "|"
-                                    + entry.text("label"))
-                        .collect(Collectors.joining()))
+        .map(recipe ->
+            recipe.text("application", "-")
+                + " "
+                + recipe.text("role", recipe.text("kind"))
+                + " "
+                + recipe.number("total")
+                + recipe.objects("entries").stream()
+                    .map(entry ->
+                        (entry.isTrue("holds") ? " *" : " ")
+                            + entry.text("host", "")
+                            + "|"
+                            + entry.text("label"))
+                    .collect(Collectors.joining()))
         .toList();
   }
 

@@ -61,12 +61,11 @@ final class SubPathProxy implements AutoCloseable {
   }
 
   private static void copy(Map<String, List<String>> headers, BiConsumer<String, String> to) {
-    headers.forEach(
-        (name, values) -> {
-          if (!OWN_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
-            to.accept(name, values.get(0));
-          }
-        });
+    headers.forEach((name, values) -> {
+      if (!OWN_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
+        to.accept(name, values.get(0));
+      }
+    });
   }
 
   @Override

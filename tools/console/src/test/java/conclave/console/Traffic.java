@@ -49,12 +49,11 @@ final class Traffic implements AutoCloseable {
   @Override
   public void close() {
     thread.execute(
-        new FutureTask<>(
-            () -> {
-              try (client) {
-                return client.call(new Request.CloseSession());
-              }
-            }));
+        new FutureTask<>(() -> {
+          try (client) {
+            return client.call(new Request.CloseSession());
+          }
+        }));
     thread.shutdown();
   }
 }

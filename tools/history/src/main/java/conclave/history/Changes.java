@@ -95,9 +95,8 @@ public final class Changes {
     if (logged.txn() instanceof Txn.CloseSession close) {
       return ephemerals(close, logged.header().clientId(), before).stream()
           .filter(selected)
-          .map(
-              path ->
-                  new OfZnode(Operation.END_SESSION, path, content(before, path), Content.ABSENT))
+          .map(path ->
+              new OfZnode(Operation.END_SESSION, path, content(before, path), Content.ABSENT))
           .toList();
     }
     List<Txn> parts = partsOf(logged);

@@ -80,12 +80,11 @@ public final class KeyUndo {
     Map<byte[], KeyValue> wanted =
         byKey(keysIn(past, range).stream().filter(old -> undo.keeps(old, live)).toList());
     wanted.forEach((key, old) -> undo.plan(key, old, logged.get(key), live.get(key)));
-    live.forEach(
-        (key, current) -> {
-          if (!wanted.containsKey(key) && current.lease() == 0) {
-            undo.plan(key, null, logged.get(key), current);
-          }
-        });
+    live.forEach((key, current) -> {
+      if (!wanted.containsKey(key) && current.lease() == 0) {
+        undo.plan(key, null, logged.get(key), current);
+      }
+    });
     return undo;
   }
 

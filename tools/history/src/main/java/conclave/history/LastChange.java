@@ -42,13 +42,12 @@ public record LastChange<T>(TxnHeader header, T change, long firstZxid) {
           }
         });
     return Optional.ofNullable(last.get())
-        .map(
-            found ->
-                deletions
-                    .including(found.header, found.change.path())
-                    .filter(deletion -> found.change.operation() == Changes.Operation.DELETE)
-                    .map(all -> new LastChange<>(found.header, found.change, all.firstZxid()))
-                    .orElse(found));
+        .map(found ->
+            deletions
+                .including(found.header, found.change.path())
+                .filter(deletion -> found.change.operation() == Changes.Operation.DELETE)
+                .map(all -> new LastChange<>(found.header, found.change, all.firstZxid()))
+                .orElse(found));
   }
 
   /** Also updates the set of ephemerals that exist. */

@@ -93,11 +93,10 @@ final class Provenance {
             session.client().getChildrenPage(Paths.ROOT, "", MOST_TOP_ZNODES, true),
             ErrorCode.NO_AUTH)
         .join()
-        .ifPresent(
-            page ->
-                page.orThrow()
-                    .stats()
-                    .forEach((name, stat) -> add(Paths.child(Paths.ROOT, name), stat)));
+        .ifPresent(page ->
+            page.orThrow()
+                .stats()
+                .forEach((name, stat) -> add(Paths.child(Paths.ROOT, name), stat)));
   }
 
   private void checkZnodes() throws HistoryException {

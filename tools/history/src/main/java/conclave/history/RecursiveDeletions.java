@@ -164,10 +164,9 @@ public final class RecursiveDeletions {
         .map(Deletion::firstZxid)
         .filter(firstZxid -> firstZxid <= zxid)
         .min(Comparator.naturalOrder())
-        .map(
-            firstZxid ->
-                "This point in time is in the middle of a recursive deletion. To restore all of it, undo to \"before "
-                    + Zxid.hex(firstZxid)
-                    + "\".");
+        .map(firstZxid ->
+            "This point in time is in the middle of a recursive deletion. To restore all of it, undo to \"before "
+                + Zxid.hex(firstZxid)
+                + "\".");
   }
 }

@@ -166,10 +166,9 @@ public record MemberPlan(@Nullable EnsembleMember joining, Set<Long> leaving, Mo
 
   private static List<HostPort> ports(EnsembleMember member) {
     return member.addresses().stream()
-        .flatMap(
-            at ->
-                Stream.of(at.quorumPort(), at.electionPort())
-                    .map(port -> new HostPort(at.host(), port).canonical()))
+        .flatMap(at ->
+            Stream.of(at.quorumPort(), at.electionPort())
+                .map(port -> new HostPort(at.host(), port).canonical()))
         .toList();
   }
 

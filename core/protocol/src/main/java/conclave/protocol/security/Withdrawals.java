@@ -54,9 +54,8 @@ public record Withdrawals(SortedMap<String, Entry> certificates, SortedSet<Strin
   /** Returns the union. It refuses all that either refuses; of equal entries, the later counts. */
   public Withdrawals with(Withdrawals later) {
     SortedMap<String, Entry> names = new TreeMap<>(certificates);
-    later.certificates.forEach(
-        (name, entry) ->
-            names.merge(name, entry, (old, next) -> old.firstValid > next.firstValid ? old : next));
+    later.certificates.forEach((name, entry) ->
+        names.merge(name, entry, (old, next) -> old.firstValid > next.firstValid ? old : next));
     SortedSet<String> digests = new TreeSet<>(passwords);
     digests.addAll(later.passwords);
     return new Withdrawals(names, digests);
@@ -76,13 +75,12 @@ public record Withdrawals(SortedMap<String, Entry> certificates, SortedSet<Strin
   /** Returns a line for each entry, whose fields tabs separate. */
   public String text() {
     StringBuilder text = new StringBuilder();
-    certificates.forEach(
-        (name, entry) -> {
-          String state = entry.isReplaced ? "replaced" : "ended";
-          String line =
-              String.join("\t", "certificate", name, "" + entry.firstValid, state, entry.successor);
-          text.append(line.strip()).append('\n');
-        });
+    certificates.forEach((name, entry) -> {
+      String state = entry.isReplaced ? "replaced" : "ended";
+      String line =
+          String.join("\t", "certificate", name, "" + entry.firstValid, state, entry.successor);
+      text.append(line.strip()).append('\n');
+    });
     passwords.forEach(digest -> text.append("password\t").append(digest).append('\n'));
     return text.toString();
   }

@@ -47,11 +47,10 @@ public final class Admission {
     this.unread = new UnreadBytes(limits.maxUnreadBytes(), memory);
     memory.measure(MemoryBudget.Use.UNREAD, unread::bytes);
     memory.measure(MemoryBudget.Use.CONSOLE, console::used);
-    console.limit(
-        () ->
-            Math.max(
-                memory.maxBytes() / CONSOLE_DIVISOR,
-                memory.limitBytes(MemoryBudget.Use.CONSOLE) - unread.bytes()));
+    console.limit(() ->
+        Math.max(
+            memory.maxBytes() / CONSOLE_DIVISOR,
+            memory.limitBytes(MemoryBudget.Use.CONSOLE) - unread.bytes()));
     this.watches = new WatchLimit(limits.maxClientWatchBytes(), limits.maxWatchBytes());
   }
 

@@ -70,11 +70,10 @@ public record FeatureTable(long version, SortedMap<Long, Integer> features) {
   public void write(JuteWriter out) {
     out.writeLong(version);
     out.writeInt(features.size());
-    features.forEach(
-        (sid, bits) -> {
-          out.writeLong(sid);
-          out.writeInt(bits);
-        });
+    features.forEach((sid, bits) -> {
+      out.writeLong(sid);
+      out.writeInt(bits);
+    });
   }
 
   public static FeatureTable read(JuteReader in) {

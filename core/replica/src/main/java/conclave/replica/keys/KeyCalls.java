@@ -373,9 +373,8 @@ public final class KeyCalls {
   private void loseChanges() {
     changes.values().forEach(change -> fail(change.call, Reason.LEADER_CHANGED));
     changes.clear();
-    answers.forEach(
-        answer ->
-            answer.call().completeExceptionally(new UnavailableException(Reason.LEADER_CHANGED)));
+    answers.forEach(answer ->
+        answer.call().completeExceptionally(new UnavailableException(Reason.LEADER_CHANGED)));
     answers.clear();
   }
 

@@ -62,10 +62,9 @@ public final class LeaderPlacement {
     Learner best =
         healthy.entrySet().stream()
             .filter(each -> each.getKey().priority > own)
-            .filter(
-                each ->
-                    replica.nowMs() - each.getValue()
-                        >= requiredHealthMs(each.getKey().view.sid(), own))
+            .filter(each ->
+                replica.nowMs() - each.getValue()
+                    >= requiredHealthMs(each.getKey().view.sid(), own))
             .map(Map.Entry::getKey)
             .max(Comparator.comparingInt(voter -> voter.priority))
             .orElse(null);

@@ -221,15 +221,14 @@ public final class Permissions implements ActivityReports {
       learner.isIsolated = isIsolatedFrom.test(learner);
       send(learner);
     }
-    disconnected.removeIf(
-        learner -> {
-          boolean hasEnded = replica.nowMs() > learner.permittedUntilMs;
-          if (hasEnded) {
-            listener.reportsLost(
-                learner.view.link(), learner.reported.appliedZxid(), learner.permittedUntilMs);
-          }
-          return hasEnded;
-        });
+    disconnected.removeIf(learner -> {
+      boolean hasEnded = replica.nowMs() > learner.permittedUntilMs;
+      if (hasEnded) {
+        listener.reportsLost(
+            learner.view.link(), learner.reported.appliedZxid(), learner.permittedUntilMs);
+      }
+      return hasEnded;
+    });
   }
 
   /**
@@ -312,13 +311,9 @@ public final class Permissions implements ActivityReports {
   @Override
   public boolean areMissing(long source, long moveZxid, long heardMs, long sessionTimeoutMs) {
     return all()
-        .anyMatch(
-            learner ->
-                learner.mayHaveAnswered(
-                    source,
-                    moveZxid,
-                    heardMs + sessionTimeoutMs,
-                    replica.nowMs() - sessionTimeoutMs));
+        .anyMatch(learner ->
+            learner.mayHaveAnswered(
+                source, moveZxid, heardMs + sessionTimeoutMs, replica.nowMs() - sessionTimeoutMs));
   }
 
   /** Limits a follower's report to what its observers have reported. */

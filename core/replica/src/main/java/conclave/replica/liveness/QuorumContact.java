@@ -126,15 +126,14 @@ public final class QuorumContact implements ActivityReports {
         .memberships
         .electorate()
         .quorum()
-        .isQuorum(
-            sid -> {
-              for (Learner learner : permissions.learners()) {
-                if (learner.view.sid() == sid && !learner.view.observer()) {
-                  return timeMs.applyAsLong(learner) >= ms;
-                }
-              }
-              return sid == replica.ensemble().sid();
-            });
+        .isQuorum(sid -> {
+          for (Learner learner : permissions.learners()) {
+            if (learner.view.sid() == sid && !learner.view.observer()) {
+              return timeMs.applyAsLong(learner) >= ms;
+            }
+          }
+          return sid == replica.ensemble().sid();
+        });
   }
 
   public void tick() {

@@ -37,10 +37,10 @@ public record LaterList(long sid, String address, long version, String outdatedL
   /** Names the servers, and the step that loses nothing. */
   public static String advice(List<LaterList> claims, boolean isReconfigEnabled) {
     return """
-        A later list of members is reported by %s. This server may have missed a change of the \
-        members, and takes no list from %s. A recovery here would LOSE the later writes. If that \
-        machine is yours, stop this server, %s, and start it. That loses nothing.\
-        """
+    A later list of members is reported by %s. This server may have missed a change of the \
+    members, and takes no list from %s. A recovery here would LOSE the later writes. If that \
+    machine is yours, stop this server, %s, and start it. That loses nothing.\
+    """
         .formatted(
             claims.stream()
                 .map(each -> "server " + each.sid + " at " + each.address)
@@ -71,8 +71,7 @@ public record LaterList(long sid, String address, long version, String outdatedL
     return stored == null
         ? List.of()
         : new JuteReader(stored)
-            .readVector(
-                in ->
-                    new LaterList(in.readLong(), in.readString(), in.readLong(), in.readString()));
+            .readVector(in ->
+                new LaterList(in.readLong(), in.readString(), in.readLong(), in.readString()));
   }
 }

@@ -105,12 +105,11 @@ public final class PeerReports {
     Set<Long> connected = new HashSet<>(running().keySet());
     connected.addAll(replica.memberships.ids());
     Set<Long> holders = new TreeSet<>();
-    peers.forEach(
-        (sid, peer) -> {
-          if (peer.end.hasData() && connected.contains(sid)) {
-            holders.add(sid);
-          }
-        });
+    peers.forEach((sid, peer) -> {
+      if (peer.end.hasData() && connected.contains(sid)) {
+        holders.add(sid);
+      }
+    });
     if (replica.nowMs() < calledMs + CALL_LIFETIME_MS) {
       holders.add(caller);
     }

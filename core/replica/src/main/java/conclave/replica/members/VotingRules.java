@@ -85,12 +85,11 @@ public record VotingRules(
     awaited.remove(replica.ensemble().sid());
     peers
         .running()
-        .forEach(
-            (sid, peer) -> {
-              if (peer.said().ensembleId() == known.ensembleId()) {
-                awaited.remove(sid);
-              }
-            });
+        .forEach((sid, peer) -> {
+          if (peer.said().ensembleId() == known.ensembleId()) {
+            awaited.remove(sid);
+          }
+        });
     return awaited.isEmpty() ? null : Wait.forJoiners(List.copyOf(awaited));
   }
 

@@ -158,11 +158,10 @@ final class LeaderRole extends ServingRole {
     }
     context.commits.run();
     leading.start(context.nowMs());
-    earlyLearners.forEach(
-        (link, learner) -> {
-          learnerConnected(link);
-          learner.packets().forEach(packet -> learnerPacket(link, packet));
-        });
+    earlyLearners.forEach((link, learner) -> {
+      learnerConnected(link);
+      learner.packets().forEach(packet -> learnerPacket(link, packet));
+    });
   }
 
   @Override

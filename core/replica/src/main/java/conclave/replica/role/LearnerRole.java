@@ -432,10 +432,8 @@ final class LearnerRole extends ServingRole implements LearnerPort {
     }
     // Clients get the replies to what was committed before, and to the reconfiguration.
     if (next != null && named != leader) {
-      context.commits.add(
-          () ->
-              changeLeader(
-                  named, next, "the new configuration makes server " + named + " the leader"));
+      context.commits.add(() ->
+          changeLeader(named, next, "the new configuration makes server " + named + " the leader"));
     } else if (next != null && (keepsPromise || hasOtherRole())) {
       context.commits.add(() -> endAsPlanned(ROLE_CHANGED));
     }

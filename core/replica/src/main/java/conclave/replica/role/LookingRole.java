@@ -226,14 +226,13 @@ final class LookingRole extends Role {
     }
     earlyLearners
         .entrySet()
-        .removeIf(
-            entry -> {
-              boolean late = nowMs - entry.getValue().sinceMs() >= MAX_WAIT_MS;
-              if (late) {
-                context.peers().close(entry.getKey(), "this server is not the leader");
-              }
-              return late;
-            });
+        .removeIf(entry -> {
+          boolean late = nowMs - entry.getValue().sinceMs() >= MAX_WAIT_MS;
+          if (late) {
+            context.peers().close(entry.getKey(), "this server is not the leader");
+          }
+          return late;
+        });
     if (isReadOnly && !mayServeReadOnly()) {
       isReadOnly = false;
       context.pause.closeConnections();

@@ -103,22 +103,20 @@ final class ObserverMaster implements LearnerMaster, LearnerMasterPort {
     report();
     follower
         .requests()
-        .addSync(
-            () -> {
-              if (!hasEnded) {
-                hosting.received(link, packet, context.nowMs());
-              }
-            });
+        .addSync(() -> {
+          if (!hasEnded) {
+            hosting.received(link, packet, context.nowMs());
+          }
+        });
   }
 
   private boolean isOlderAndNew(long link) {
     return watch.hasHeartbeats()
         && hosting.observers().stream()
-            .anyMatch(
-                observer ->
-                    observer.link() == link
-                        && !observer.synced()
-                        && (observer.features() & QuorumFeatures.HEARTBEATS) == 0);
+            .anyMatch(observer ->
+                observer.link() == link
+                    && !observer.synced()
+                    && (observer.features() & QuorumFeatures.HEARTBEATS) == 0);
   }
 
   private void report() {

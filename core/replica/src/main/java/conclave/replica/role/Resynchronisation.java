@@ -55,11 +55,10 @@ final class Resynchronisation {
     }
     nextCheckMs = Long.MAX_VALUE;
     // A leader answers a sync only after a quorum has confirmed that it follows this leader.
-    requests.addSync(
-        () -> {
-          completeZxid = context.history.lastZxid();
-          completeIfDurable();
-        });
+    requests.addSync(() -> {
+      completeZxid = context.history.lastZxid();
+      completeIfDurable();
+    });
   }
 
   private boolean mayCandidateCountOnPromise() {

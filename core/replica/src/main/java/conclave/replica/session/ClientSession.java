@@ -691,11 +691,10 @@ public class ClientSession implements Client, Waiter, MovableClient {
     tenancy.disconnected();
     requests.submitWrites();
     if (hasWatches) {
-      loop.look(
-          tree -> {
-            loop.watches().remove(this);
-            return true;
-          });
+      loop.look(tree -> {
+        loop.watches().remove(this);
+        return true;
+      });
     }
     if (sessionId != 0) {
       loop.detach(this);

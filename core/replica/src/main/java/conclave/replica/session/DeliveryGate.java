@@ -114,11 +114,10 @@ final class DeliveryGate {
   void closeOverdue() {
     long lapsedMs = lapsedAtMs == NEVER ? 0 : nowMs() - lapsedAtMs;
     boolean isOver = !isElecting && lapsedMs >= Math.max(MIN_WAIT_MS, loop.electionPauseMs());
-    close(
-        session ->
-            isOver
-                || Math.max(lapsedMs, session.requests().leaderlessMs())
-                    >= session.timeoutMs() / TIMEOUT_DIVISOR);
+    close(session ->
+        isOver
+            || Math.max(lapsedMs, session.requests().leaderlessMs())
+                >= session.timeoutMs() / TIMEOUT_DIVISOR);
   }
 
   private void close(Predicate<ClientSession> which) {

@@ -193,11 +193,10 @@ final class Reads {
         return Result.ANSWERED;
       }
       loop.charge(session, SessionLoop.MAX_REPLY_BYTES);
-      loop.look(
-          tree -> {
-            removeWatches(session, watched);
-            return true;
-          });
+      loop.look(tree -> {
+        removeWatches(session, watched);
+        return true;
+      });
       return refuse(
           session,
           xid,

@@ -145,11 +145,10 @@ final class Tenancy {
     tenant.addEphemerals(ephemerals);
     leave(before);
     if (tenant != before) {
-      loop.look(
-          tree -> {
-            loop.watches().recount(session);
-            return true;
-          });
+      loop.look(tree -> {
+        loop.watches().recount(session);
+        return true;
+      });
     }
   }
 }

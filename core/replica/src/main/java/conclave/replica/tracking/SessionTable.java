@@ -89,12 +89,11 @@ public final class SessionTable {
   /** Closes all connections, returns their requests as lost, and ends the local sessions. */
   public void closeAll() {
     entries.byId.keySet().forEach(replies::loseRequests);
-    entries.byId.forEach(
-        (id, entry) -> {
-          connections.remove(id, null);
-          entry.isLocal = false;
-          timeouts.stopMonitoring(id, entry);
-        });
+    entries.byId.forEach((id, entry) -> {
+      connections.remove(id, null);
+      entry.isLocal = false;
+      timeouts.stopMonitoring(id, entry);
+    });
   }
 
   /**
@@ -103,19 +102,18 @@ public final class SessionTable {
    */
   public void beginTerm() {
     timeouts.beginTerm();
-    entries.byId.forEach(
-        (id, entry) -> {
-          SessionExpiry.Handle handle = entry.handle;
-          if (handle != null && (entry.isLocal || connections.of(id) != null)) {
-            timeouts.adopt(handle);
-          } else {
-            entry.handle = null;
-          }
-          entry.source = NONE;
-          entry.endZxid = 0;
-          entry.isClosing = false;
-          entries.release(id, entry);
-        });
+    entries.byId.forEach((id, entry) -> {
+      SessionExpiry.Handle handle = entry.handle;
+      if (handle != null && (entry.isLocal || connections.of(id) != null)) {
+        timeouts.adopt(handle);
+      } else {
+        entry.handle = null;
+      }
+      entry.source = NONE;
+      entry.endZxid = 0;
+      entry.isClosing = false;
+      entries.release(id, entry);
+    });
     ended.clear();
     entries.monitorsAll = false;
   }

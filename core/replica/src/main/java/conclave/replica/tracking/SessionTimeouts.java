@@ -100,15 +100,14 @@ public final class SessionTimeouts {
   public List<Long> expire(ActivityReports reports, LongPredicate isLast) {
     List<Long> ids =
         expiry.expire(clockMs.getAsLong(), handle -> isPostponed(handle, reports), isLast);
-    ids.removeIf(
-        id -> {
-          Entry entry = entries.of(id);
-          if (entry.isLocal) {
-            endLocal.accept(id);
-            return true;
-          }
-          return entry.isClosing;
-        });
+    ids.removeIf(id -> {
+      Entry entry = entries.of(id);
+      if (entry.isLocal) {
+        endLocal.accept(id);
+        return true;
+      }
+      return entry.isClosing;
+    });
     return ids;
   }
 
@@ -157,13 +156,12 @@ public final class SessionTimeouts {
   /** Returns the sessions that were active since the last call, as a PING contains them. */
   public byte[] takeActivity() {
     JuteWriter report = activity;
-    entries.byId.forEach(
-        (id, entry) -> {
-          SessionExpiry.Handle handle = entry.handle;
-          if (handle != null && !entry.isLocal && takeActivity(entry, handle)) {
-            SessionTouches.write(report, id, handle.timeoutMs());
-          }
-        });
+    entries.byId.forEach((id, entry) -> {
+      SessionExpiry.Handle handle = entry.handle;
+      if (handle != null && !entry.isLocal && takeActivity(entry, handle)) {
+        SessionTouches.write(report, id, handle.timeoutMs());
+      }
+    });
     activity = new JuteWriter();
     reportedMs = clockMs.getAsLong();
     return report.toByteArray();

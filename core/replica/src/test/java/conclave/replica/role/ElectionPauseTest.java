@@ -163,10 +163,9 @@ class ElectionPauseTest extends OneMember {
   @Test
   void checkOfADeliveryWaitsForThePauseAndItsFailureIsNotSwallowed() {
     loseLeader();
-    member.validateDelivery(
-        isValid -> {
-          throw new IllegalStateException("valid=" + isValid);
-        });
+    member.validateDelivery(isValid -> {
+      throw new IllegalStateException("valid=" + isValid);
+    });
 
     assertThatThrownBy(() -> pass(member, electionPauseMs)).hasMessage("valid=false");
   }

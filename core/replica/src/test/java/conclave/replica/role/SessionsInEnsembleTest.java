@@ -133,10 +133,9 @@ class SessionsInEnsembleTest extends OneMember {
     leader.finish();
     assertThat(sent)
         .singleElement()
-        .satisfies(
-            answer ->
-                assertThat(Revalidation.Answer.read(answer.data()))
-                    .isEqualTo(new Revalidation.Answer(SESSION, false)));
+        .satisfies(answer ->
+            assertThat(Revalidation.Answer.read(answer.data()))
+                .isEqualTo(new Revalidation.Answer(SESSION, false)));
   }
 
   /** Returns the transaction of a request that the follower forwards and then acknowledges. */

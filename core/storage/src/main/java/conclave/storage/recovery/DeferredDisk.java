@@ -95,10 +95,8 @@ final class DeferredDisk extends ForwardingDisk {
   public List<String> list(Path directory) throws IOException {
     List<String> names =
         new ArrayList<>(newDirectories.contains(directory) ? List.of() : disk.list(directory));
-    names.removeIf(
-        name ->
-            deleted.contains(directory.resolve(name))
-                || changed.containsKey(directory.resolve(name)));
+    names.removeIf(name ->
+        deleted.contains(directory.resolve(name)) || changed.containsKey(directory.resolve(name)));
     for (Path path : changed.keySet()) {
       if (directory.equals(path.getParent())) {
         names.add(path.getFileName().toString());
@@ -210,14 +208,13 @@ final class DeferredDisk extends ForwardingDisk {
 
     RecordingFile(Path path, Opener opener) {
       this.path = path;
-      steps.add(
-          target -> {
-            try (DiskFile file = opener.open(target)) {
-              for (Step<DiskFile> change : changes) {
-                change.run(file);
-              }
-            }
-          });
+      steps.add(target -> {
+        try (DiskFile file = opener.open(target)) {
+          for (Step<DiskFile> change : changes) {
+            change.run(file);
+          }
+        }
+      });
     }
 
     @Override

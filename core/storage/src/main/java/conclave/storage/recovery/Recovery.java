@@ -93,13 +93,12 @@ final class Recovery {
 
   /** Returns the state that {@link #runOrBegin} would, and leaves all changes deferred. */
   Recovered preview() {
-    return withRenamedLogs(
-        () -> {
-          Inventory files = tidyUp();
-          return files.hasData()
-              ? toEnd(files).result()
-              : new Recovered(new StateMachine(config, notices), 0, 0, 0, 0, true, List.of());
-        });
+    return withRenamedLogs(() -> {
+      Inventory files = tidyUp();
+      return files.hasData()
+          ? toEnd(files).result()
+          : new Recovered(new StateMachine(config, notices), 0, 0, 0, 0, true, List.of());
+    });
   }
 
   private interface Attempt {

@@ -80,9 +80,8 @@ public final class StartupPurge {
       return List.of();
     }
     return snapshots.purgeable(retained).stream()
-        .filter(
-            file ->
-                !onlySnapshots || FileNames.snapshotOf(String.valueOf(file.getFileName())) != null)
+        .filter(file ->
+            !onlySnapshots || FileNames.snapshotOf(String.valueOf(file.getFileName())) != null)
         .toList();
   }
 

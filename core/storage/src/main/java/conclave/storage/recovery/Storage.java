@@ -207,9 +207,8 @@ public final class Storage implements AutoCloseable {
     try {
       Member member =
           new MemberRecovery(deferred, options)
-              .run(
-                  () ->
-                      new Recovery(deferred, options, writer, purge, config, notices).runOrBegin());
+              .run(() ->
+                  new Recovery(deferred, options, writer, purge, config, notices).runOrBegin());
       begin(writer, member.recovered());
       return member;
     } catch (IOException e) {

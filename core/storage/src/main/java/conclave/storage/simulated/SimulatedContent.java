@@ -229,15 +229,14 @@ final class SimulatedContent {
   SimulatedContent afterPowerCut(RandomGenerator random, Survival survival) {
     SimulatedContent left = new SimulatedContent();
     left.durable = durable.copy();
-    versions.forEach(
-        (number, all) -> {
-          boolean lost = forgotten.contains(number) || survival == Survival.NONE;
-          int choice = random.nextInt(all.size() + 1);
-          int version = lost ? -1 : survival == Survival.ALL ? all.size() - 1 : choice - 1;
-          if (version >= 0) {
-            left.durable.set(number, all.get(version));
-          }
-        });
+    versions.forEach((number, all) -> {
+      boolean lost = forgotten.contains(number) || survival == Survival.NONE;
+      int choice = random.nextInt(all.size() + 1);
+      int version = lost ? -1 : survival == Survival.ALL ? all.size() - 1 : choice - 1;
+      if (version >= 0) {
+        left.durable.set(number, all.get(version));
+      }
+    });
     left.durable.resize(sizeAfterPowerCut(random, survival));
     left.current = left.durable.copy();
     return left;

@@ -178,30 +178,28 @@ public final class SimulatedDisk implements Disk {
     }
     Map<SimulatedContent, SimulatedContent> copies = new IdentityHashMap<>();
     namesAfterPowerCut(random)
-        .forEach(
-            (path, content) -> {
-              if (left.directories.contains(path.getParent())) {
-                SimulatedContent copy =
-                    copies.computeIfAbsent(
-                        content, c -> c.afterPowerCut(random, Survival.draw(random)));
-                left.names.put(path, copy);
-                left.durableNames.put(path, copy);
-              }
-            });
+        .forEach((path, content) -> {
+          if (left.directories.contains(path.getParent())) {
+            SimulatedContent copy =
+                copies.computeIfAbsent(
+                    content, c -> c.afterPowerCut(random, Survival.draw(random)));
+            left.names.put(path, copy);
+            left.durableNames.put(path, copy);
+          }
+        });
     return left;
   }
 
   private TreeMap<Path, SimulatedContent> namesAfterPowerCut(RandomGenerator random) {
     TreeMap<Path, SimulatedContent> kept = new TreeMap<>(durableNames);
-    changes.forEach(
-        (directory, list) -> {
-          Survival ofThese = Survival.draw(random);
-          for (Change change : list) {
-            if (ofThese == Survival.ALL || (ofThese == Survival.SOME && random.nextBoolean())) {
-              change.apply(kept);
-            }
-          }
-        });
+    changes.forEach((directory, list) -> {
+      Survival ofThese = Survival.draw(random);
+      for (Change change : list) {
+        if (ofThese == Survival.ALL || (ofThese == Survival.SOME && random.nextBoolean())) {
+          change.apply(kept);
+        }
+      }
+    });
     for (MovedOut move : moves) {
       if (random.nextBoolean()) {
         move.apply(kept);

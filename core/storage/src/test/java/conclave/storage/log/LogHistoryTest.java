@@ -296,18 +296,17 @@ class LogHistoryTest {
       AtomicLong durable = new AtomicLong();
       int last = 3000;
       Thread writer =
-          new Thread(
-              () -> {
-                for (long zxid = 1; zxid <= last; zxid++) {
-                  real.log().append(Workload.create(tree, zxid, (int) (zxid % 700)));
-                  if (zxid % 7 == 0 || zxid == last) {
-                    durable.set(real.log().sync());
-                  }
-                  if (zxid % 400 == 0) {
-                    real.log().roll();
-                  }
-                }
-              });
+          new Thread(() -> {
+            for (long zxid = 1; zxid <= last; zxid++) {
+              real.log().append(Workload.create(tree, zxid, (int) (zxid % 700)));
+              if (zxid % 7 == 0 || zxid == last) {
+                durable.set(real.log().sync());
+              }
+              if (zxid % 400 == 0) {
+                real.log().roll();
+              }
+            }
+          });
       writer.start();
       long seen = 0;
       int histories = 0;

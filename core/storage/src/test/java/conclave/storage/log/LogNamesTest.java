@@ -73,12 +73,11 @@ class LogNamesTest {
   private static void useZooKeepersHeaders(History history) {
     history
         .files()
-        .forEach(
-            (path, bytes) -> {
-              if (path.getFileName().toString().startsWith(FileNames.LOG_PREFIX)) {
-                ByteBuffer.wrap(bytes).putLong(LogFormat.ZXID_BEFORE_AT, 0);
-              }
-            });
+        .forEach((path, bytes) -> {
+          if (path.getFileName().toString().startsWith(FileNames.LOG_PREFIX)) {
+            ByteBuffer.wrap(bytes).putLong(LogFormat.ZXID_BEFORE_AT, 0);
+          }
+        });
   }
 
   private Picture recover(History history) {

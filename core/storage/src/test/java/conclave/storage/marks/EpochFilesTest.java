@@ -27,9 +27,8 @@ class EpochFilesTest {
   private static SimulatedDisk disk(Map<String, String> files, Faults plan) {
     Map<Path, byte[]> bytes = new HashMap<>();
     bytes.put(DIRECTORY.resolve("x"), new byte[0]);
-    files.forEach(
-        (name, text) ->
-            bytes.put(DIRECTORY.resolve(name), text.getBytes(StandardCharsets.US_ASCII)));
+    files.forEach((name, text) ->
+        bytes.put(DIRECTORY.resolve(name), text.getBytes(StandardCharsets.US_ASCII)));
     return SimulatedDisk.of(bytes, plan);
   }
 

@@ -67,13 +67,12 @@ class CopyTest {
     Map<Long, Long> digests = new HashMap<>();
     long[] acknowledged = {-1};
     SimulatedDisk disk = new SimulatedDisk(Faults.NONE);
-    disk.faults(
-        (operation, path, call) -> {
-          if (acknowledged[0] >= 0 && operation != Faults.Operation.READ) {
-            moments.add(new Moment(disk.files(), acknowledged[0]));
-          }
-          return Faults.Fault.NONE;
-        });
+    disk.faults((operation, path, call) -> {
+      if (acknowledged[0] >= 0 && operation != Faults.Operation.READ) {
+        moments.add(new Moment(disk.files(), acknowledged[0]));
+      }
+      return Faults.Fault.NONE;
+    });
     try (Storage storage = Storage.open(OPTIONS, disk)) {
       StateMachine state = recover(storage, member).recovered().state();
       digests.put(0L, state.digest());

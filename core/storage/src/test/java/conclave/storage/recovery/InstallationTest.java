@@ -235,11 +235,10 @@ class InstallationTest {
     try (Storage storage = Storage.open(OPTIONS, disk)) {
       recover(storage);
       // Stops when the first of the old files would be deleted.
-      disk.faults(
-          (operation, path, call) ->
-              operation == Faults.Operation.DELETE && path.toString().contains("/log.")
-                  ? Fault.POWER_CUT_BEFORE
-                  : Fault.NONE);
+      disk.faults((operation, path, call) ->
+          operation == Faults.Operation.DELETE && path.toString().contains("/log.")
+              ? Fault.POWER_CUT_BEFORE
+              : Fault.NONE);
       assertThatThrownBy(() -> storage.install(theirs(41))).isInstanceOf(PowerCut.class);
     } catch (PowerCut atClose) {
       // Expected: the simulated interruption.

@@ -260,12 +260,11 @@ class MemberTest {
   /** All old content must still exist somewhere, except for the epoch files and the mark. */
   private static void assertNoContentIsLost(Map<Path, byte[]> before, Map<Path, byte[]> after) {
     Collection<byte[]> left = after.values();
-    before.forEach(
-        (path, bytes) -> {
-          if (isData(path)) {
-            assertThat(left).as(path.toString()).anyMatch(b -> startsLike(b, bytes));
-          }
-        });
+    before.forEach((path, bytes) -> {
+      if (isData(path)) {
+        assertThat(left).as(path.toString()).anyMatch(b -> startsLike(b, bytes));
+      }
+    });
   }
 
   /** The last log file may lose the zeros at its end. */
@@ -530,11 +529,10 @@ class MemberTest {
   @Test
   void logsMayMoveToASeparateDataLogDir() {
     SimulatedDisk together = new SimulatedDisk(Faults.NONE);
-    files.forEach(
-        (path, bytes) -> {
-          boolean log = path.getFileName().toString().startsWith("log.");
-          together.put((log ? LOGS : DATA).resolve(path.getFileName()), bytes);
-        });
+    files.forEach((path, bytes) -> {
+      boolean log = path.getFileName().toString().startsWith("log.");
+      together.put((log ? LOGS : DATA).resolve(path.getFileName()), bytes);
+    });
     Member member = start(together);
     assertThat(member.standing()).isEqualTo(Standing.WHOLE);
     assertThat(member.recovered().lastZxid()).isEqualTo(LAST);

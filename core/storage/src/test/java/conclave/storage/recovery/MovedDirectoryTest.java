@@ -117,11 +117,10 @@ class MovedDirectoryTest {
     SimulatedDisk original = SimulatedDisk.of(stopped, Faults.NONE);
     damage.what.accept(original);
     assertThatThrownBy(() -> start(original))
-        .satisfies(
-            refusal ->
-                assertThatThrownBy(() -> start(damage.inCopyOf(stopped)))
-                    .isInstanceOf(DamagedException.class)
-                    .hasMessage(refusal.getMessage()));
+        .satisfies(refusal ->
+            assertThatThrownBy(() -> start(damage.inCopyOf(stopped)))
+                .isInstanceOf(DamagedException.class)
+                .hasMessage(refusal.getMessage()));
     assertThat(startMember(damage.inCopyOf(live(true).stopped())).standing())
         .isEqualTo(Standing.INCOMPLETE);
   }

@@ -229,11 +229,10 @@ class RecoveryEdgeTest {
     SimulatedDisk moved = new SimulatedDisk(Faults.NONE);
     before
         .files()
-        .forEach(
-            (path, bytes) -> {
-              boolean log = path.getFileName().toString().startsWith("log.");
-              moved.put(log ? Path.of("/fast/version-2").resolve(path.getFileName()) : path, bytes);
-            });
+        .forEach((path, bytes) -> {
+          boolean log = path.getFileName().toString().startsWith("log.");
+          moved.put(log ? Path.of("/fast/version-2").resolve(path.getFileName()) : path, bytes);
+        });
     Disk twoDevices =
         new ForwardingDisk(moved) {
           @Override

@@ -41,14 +41,13 @@ class ReplacedFilesTest {
   private static void assertKeptEverything(SimulatedDisk after, boolean withRemaining) {
     Map<Path, byte[]> files = new HashMap<>();
     Map<Path, byte[]> all = after.files();
-    all.forEach(
-        (path, bytes) -> {
-          if (path.toString().contains("/replaced-")) {
-            files.put(Path.of(path.toString().replaceFirst("/replaced-\\d+", "")), bytes);
-          } else if (withRemaining) {
-            files.putIfAbsent(path, bytes);
-          }
-        });
+    all.forEach((path, bytes) -> {
+      if (path.toString().contains("/replaced-")) {
+        files.put(Path.of(path.toString().replaceFirst("/replaced-\\d+", "")), bytes);
+      } else if (withRemaining) {
+        files.putIfAbsent(path, bytes);
+      }
+    });
     files.keySet().removeIf(path -> path.getFileName().toString().startsWith("conclave."));
     try (Storage storage = Storage.open(OPTIONS, SimulatedDisk.of(files, Faults.NONE))) {
       assertThat(recover(storage).state().digest()).isEqualTo(history.digests().get((long) TXNS));

@@ -64,49 +64,44 @@ class SimulatedDiskTest {
   @Test
   void unforcedSectorsSurviveIndependently() throws IOException {
     assertThat(
-            outcomes(
-                disk -> {
-                  try (DiskFile file = disk.openForWrite(FILE)) {
-                    file.write(buffer(1024, 2), 0);
-                    file.write(buffer(1, 3), 512);
-                  }
-                }))
+            outcomes(disk -> {
+              try (DiskFile file = disk.openForWrite(FILE)) {
+                file.write(buffer(1024, 2), 0);
+                file.write(buffer(1, 3), 512);
+              }
+            }))
         .containsExactly("1024:11", "1024:12", "1024:13", "1024:21", "1024:22", "1024:23");
     assertThat(
-            outcomes(
-                disk -> {
-                  try (DiskFile file = disk.openForWrite(FILE)) {
-                    file.write(buffer(1024, 2), 0);
-                    file.force(false);
-                  }
-                }))
+            outcomes(disk -> {
+              try (DiskFile file = disk.openForWrite(FILE)) {
+                file.write(buffer(1024, 2), 0);
+                file.force(false);
+              }
+            }))
         .containsExactly("1024:22");
     assertThat(
-            outcomes(
-                disk -> {
-                  try (DiskFile file = disk.openForWrite(FILE)) {
-                    file.truncate(512);
-                  }
-                }))
+            outcomes(disk -> {
+              try (DiskFile file = disk.openForWrite(FILE)) {
+                file.truncate(512);
+              }
+            }))
         .contains("512:10", "1024:11", "512:10");
   }
 
   @Test
   void dataOfAFailedForceIsLost() throws IOException {
     assertThat(
-            outcomes(
-                disk -> {
-                  disk.faults(
-                      (operation, path, call) ->
-                          operation == Operation.FORCE ? Fault.ERROR : Fault.NONE);
-                  try (DiskFile file = disk.openForWrite(FILE)) {
-                    file.write(buffer(512, 2), 0);
-                    assertThatThrownBy(() -> file.force(true)).isInstanceOf(IOException.class);
-                    disk.faults(Faults.NONE);
-                    file.force(true);
-                    assertThat(disk.files().get(FILE)).startsWith(2, 2);
-                  }
-                }))
+            outcomes(disk -> {
+              disk.faults((operation, path, call) ->
+                  operation == Operation.FORCE ? Fault.ERROR : Fault.NONE);
+              try (DiskFile file = disk.openForWrite(FILE)) {
+                file.write(buffer(512, 2), 0);
+                assertThatThrownBy(() -> file.force(true)).isInstanceOf(IOException.class);
+                disk.faults(Faults.NONE);
+                file.force(true);
+                assertThat(disk.files().get(FILE)).startsWith(2, 2);
+              }
+            }))
         .containsExactly("1024:11");
   }
 
@@ -114,11 +109,10 @@ class SimulatedDiskTest {
   void unforcedNamesSurviveIndependently() throws IOException {
     assertThat(outcomes(disk -> disk.delete(FILE))).containsExactly("1024:11", "gone");
     assertThat(
-            outcomes(
-                disk -> {
-                  disk.delete(FILE);
-                  disk.forceDirectory(A);
-                }))
+            outcomes(disk -> {
+              disk.delete(FILE);
+              disk.forceDirectory(A);
+            }))
         .containsExactly("gone");
   }
 

@@ -44,10 +44,8 @@ class RecipesPageTest {
   @Test
   void quotesCloseTheirBlocks() throws IOException {
     assertThat(quotes())
-        .allSatisfy(
-            quote ->
-                assertThat(quote.code().replace("{", ""))
-                    .hasSameSizeAs(quote.code().replace("}", "")));
+        .allSatisfy(quote ->
+            assertThat(quote.code().replace("{", "")).hasSameSizeAs(quote.code().replace("}", "")));
   }
 
   private static List<String> stripped(String code) {
@@ -108,11 +106,10 @@ class RecipesPageTest {
     return Modifier.isPublic(type.getModifiers())
         && (Stream.of(type.getConstructors()).anyMatch(RecipesPageTest::takesAClient)
             || Stream.of(type.getDeclaredMethods())
-                .anyMatch(
-                    method ->
-                        Modifier.isStatic(method.getModifiers())
-                            && Modifier.isPublic(method.getModifiers())
-                            && List.of(method.getParameterTypes()).contains(ConclaveClient.class)));
+                .anyMatch(method ->
+                    Modifier.isStatic(method.getModifiers())
+                        && Modifier.isPublic(method.getModifiers())
+                        && List.of(method.getParameterTypes()).contains(ConclaveClient.class)));
   }
 
   private static boolean takesAClient(Constructor<?> constructor) {

@@ -320,12 +320,11 @@ public abstract class Call<Q extends Message> implements ReplyStream {
     // If a task schedules another one, the event loop polls its sockets between the two.
     eventLoop()
         .execute(() -> eventLoop().schedule(() -> polled.complete(null), 0, TimeUnit.MILLISECONDS));
-    return polled.thenCompose(
-        unused ->
-            hasEnded
-                ? CompletableFuture.failedStage(
-                    new UnavailableException(UnavailableException.Reason.TIMED_OUT))
-                : execute(request));
+    return polled.thenCompose(unused ->
+        hasEnded
+            ? CompletableFuture.failedStage(
+                new UnavailableException(UnavailableException.Reason.TIMED_OUT))
+            : execute(request));
   }
 
   private CompletionStage<Reply> execute(Request request, long patienceMs) {
@@ -356,12 +355,11 @@ public abstract class Call<Q extends Message> implements ReplyStream {
   private CompletionStage<Reply> executeLater(Request request, long patienceMs) {
     CompletableFuture<Void> paused = new CompletableFuture<>();
     eventLoop().schedule(() -> paused.complete(null), AUDIT_POLL_MS, TimeUnit.MILLISECONDS);
-    return paused.thenCompose(
-        unused ->
-            patienceMs > 0 && !hasEnded
-                ? execute(request, patienceMs - AUDIT_POLL_MS)
-                : CompletableFuture.failedStage(
-                    new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS)));
+    return paused.thenCompose(unused ->
+        patienceMs > 0 && !hasEnded
+            ? execute(request, patienceMs - AUDIT_POLL_MS)
+            : CompletableFuture.failedStage(
+                new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS)));
   }
 
   private void onExecuted(long bytes) {

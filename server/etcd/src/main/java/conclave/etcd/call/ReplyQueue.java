@@ -135,16 +135,15 @@ final class ReplyQueue {
     deadlineNanos += PIECE_NANOS;
     long writtenNanos = System.nanoTime();
     call.writePiece(piece)
-        .addListener(
-            sent -> {
-              call.probe().waitedForSocket(System.nanoTime() - writtenNanos);
-              pieceMemory.release(reservedBytes);
-              if (sent.isSuccess()) {
-                isPieceInFlight = false;
-                // Unlike execute(), this lets the event loop read its sockets first.
-                call.eventLoop().schedule(this::proceed, 0, TimeUnit.MILLISECONDS);
-              }
-            });
+        .addListener(sent -> {
+          call.probe().waitedForSocket(System.nanoTime() - writtenNanos);
+          pieceMemory.release(reservedBytes);
+          if (sent.isSuccess()) {
+            isPieceInFlight = false;
+            // Unlike execute(), this lets the event loop read its sockets first.
+            call.eventLoop().schedule(this::proceed, 0, TimeUnit.MILLISECONDS);
+          }
+        });
   }
 
   /** Discards what wasn't sent. */

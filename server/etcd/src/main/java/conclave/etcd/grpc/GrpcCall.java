@@ -98,13 +98,12 @@ final class GrpcCall<Q extends Message> extends Call<Q> implements StreamListene
     }
     LeaderCheck check = new LeaderCheck(methods, this);
     leaderCheck = check;
-    check.await(
-        () -> {
-          if (method().isStreaming()) {
-            check.repeat();
-          }
-          open(0);
-        });
+    check.await(() -> {
+      if (method().isStreaming()) {
+        check.repeat();
+      }
+      open(0);
+    });
   }
 
   // --- requests

@@ -105,13 +105,12 @@ public final class GrpcConnection extends Http2ConnectionHandler implements Mova
             });
     encoder
         .flowController()
-        .listener(
-            stream -> {
-              StreamListener call = call(stream);
-              if (call != null) {
-                call.onWritabilityChanged();
-              }
-            });
+        .listener(stream -> {
+          StreamListener call = call(stream);
+          if (call != null) {
+            call.onWritabilityChanged();
+          }
+        });
   }
 
   /**
@@ -213,14 +212,13 @@ public final class GrpcConnection extends Http2ConnectionHandler implements Mova
 
   /** Closes a stream whose client could still send requests, when it has the replies. */
   void closeAfterReplies(Http2Stream stream, ChannelFuture replies) {
-    replies.addListener(
-        sent -> {
-          if (stream.state() != Http2Stream.State.CLOSED) {
-            long code = Http2Error.NO_ERROR.code();
-            resetStream(context(), stream.id(), code, context().newPromise());
-            flushLater();
-          }
-        });
+    replies.addListener(sent -> {
+      if (stream.state() != Http2Stream.State.CLOSED) {
+        long code = Http2Error.NO_ERROR.code();
+        resetStream(context(), stream.id(), code, context().newPromise());
+        flushLater();
+      }
+    });
   }
 
   /** Writes replies to the socket after all work that waits in the event loop. */
@@ -229,11 +227,10 @@ public final class GrpcConnection extends Http2ConnectionHandler implements Mova
     if (!isFlushScheduled) {
       isFlushScheduled = true;
       eventLoop()
-          .execute(
-              () -> {
-                isFlushScheduled = false;
-                flush(context());
-              });
+          .execute(() -> {
+            isFlushScheduled = false;
+            flush(context());
+          });
     }
   }
 
@@ -323,11 +320,10 @@ public final class GrpcConnection extends Http2ConnectionHandler implements Mova
     List<StreamListener> calls = new ArrayList<>();
     try {
       connection()
-          .forEachActiveStream(
-              stream -> {
-                StreamListener call = call(stream);
-                return call == null || calls.add(call);
-              });
+          .forEachActiveStream(stream -> {
+            StreamListener call = call(stream);
+            return call == null || calls.add(call);
+          });
     } catch (Http2Exception e) {
       throw new IllegalStateException("only a visitor throws this", e);
     }
@@ -383,11 +379,10 @@ public final class GrpcConnection extends Http2ConnectionHandler implements Mova
   @Override
   public void release(Set<ClientTie> despite) {
     if (kind() != null && despite.containsAll(ties())) {
-      takeNoMoreCalls(
-          () ->
-              lastingCalls().stream()
-                  .filter(call -> call.tie() == null || despite.contains(call.tie()))
-                  .forEach(GrpcCall::endForMove));
+      takeNoMoreCalls(() ->
+          lastingCalls().stream()
+              .filter(call -> call.tie() == null || despite.contains(call.tie()))
+              .forEach(GrpcCall::endForMove));
     }
   }
 

@@ -169,12 +169,11 @@ final class LockQueueEntry implements WatcherOwner {
   /** If the write fails, the call ends, and leaves the queue if it has joined. */
   private void awaitWrite(CompletionStage<Reply> write, Consumer<Reply.Txn> next) {
     replies.await(
-        write.whenComplete(
-            (reply, failure) -> {
-              if (!(reply instanceof Reply.Txn) && modRevision != 0) {
-                leave();
-              }
-            }),
+        write.whenComplete((reply, failure) -> {
+          if (!(reply instanceof Reply.Txn) && modRevision != 0) {
+            leave();
+          }
+        }),
         reply -> {
           if (!isRefused(reply)) {
             next.accept((Reply.Txn) reply);

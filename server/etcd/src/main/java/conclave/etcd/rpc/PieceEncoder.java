@@ -34,12 +34,11 @@ public abstract class PieceEncoder {
    * @param message a {@link Message} or a {@link LazyMessage}
    */
   protected PieceEncoder(Object message) {
-    steps.push(
-        () -> {
-          begin(message);
-          steps.push(this::end);
-          walkFields(fieldsOf(message));
-        });
+    steps.push(() -> {
+      begin(message);
+      steps.push(this::end);
+      walkFields(fieldsOf(message));
+    });
   }
 
   public final boolean hasNext() {

@@ -108,14 +108,13 @@ public interface ReplyStream {
 
   /** Continues with the value of a stage on the event loop, or ends the call with its failure. */
   default <T> void await(CompletionStage<T> stage, Consumer<T> next) {
-    stage.whenComplete(
-        (value, failure) -> {
-          if (eventLoop().inEventLoop()) {
-            finish(value, failure, next);
-          } else {
-            eventLoop().execute(() -> finish(value, failure, next));
-          }
-        });
+    stage.whenComplete((value, failure) -> {
+      if (eventLoop().inEventLoop()) {
+        finish(value, failure, next);
+      } else {
+        eventLoop().execute(() -> finish(value, failure, next));
+      }
+    });
   }
 
   private <T> void finish(T value, @Nullable Throwable failure, Consumer<T> next) {

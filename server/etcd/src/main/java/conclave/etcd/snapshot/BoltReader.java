@@ -33,10 +33,9 @@ final class BoltReader {
     this.pageCount = meta.getLong(BoltFormat.PAGE_COUNT_AT);
     require(pageCount <= file.size() / pageBytes, "it is truncated");
     Walk roots =
-        new Walk(
-            (name, value) ->
-                buckets.put(
-                    new String(name, StandardCharsets.UTF_8), ByteBuffer.wrap(value).order(order)));
+        new Walk((name, value) ->
+            buckets.put(
+                new String(name, StandardCharsets.UTF_8), ByteBuffer.wrap(value).order(order)));
     roots.page(meta.getLong(BoltFormat.ROOT_AT), 0);
   }
 

@@ -39,14 +39,11 @@ final class BoltWriter {
    */
   BoltWriter(SortedMap<String, List<Entry>> buckets) {
     List<Entry> roots = new ArrayList<>();
-    buckets.forEach(
-        (name, entries) ->
-            roots.add(
-                new Entry(
-                    name.getBytes(StandardCharsets.US_ASCII),
-                    allocate(BoltFormat.BUCKET_BYTES)
-                        .putLong(layOut(entries, Kind.LEAF))
-                        .array())));
+    buckets.forEach((name, entries) ->
+        roots.add(
+            new Entry(
+                name.getBytes(StandardCharsets.US_ASCII),
+                allocate(BoltFormat.BUCKET_BYTES).putLong(layOut(entries, Kind.LEAF)).array())));
     this.root = layOut(roots, Kind.BUCKETS);
   }
 

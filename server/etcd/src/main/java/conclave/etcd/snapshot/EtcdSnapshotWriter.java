@@ -75,11 +75,10 @@ public final class EtcdSnapshotWriter implements Iterator<SnapshotResponse> {
   /** The users whose password etcd can't check, because its hash isn't bcrypt. */
   public static List<String> usersWithoutBcrypt(Auth auth) {
     return auth.users().stream()
-        .filter(
-            name -> {
-              byte[] password = Objects.requireNonNull(auth.password(name));
-              return password.length > 0 && BcryptSecret.hashIn(password) == null;
-            })
+        .filter(name -> {
+          byte[] password = Objects.requireNonNull(auth.password(name));
+          return password.length > 0 && BcryptSecret.hashIn(password) == null;
+        })
         .toList();
   }
 

@@ -56,14 +56,13 @@ final class RangeWatchers {
   void forEachOf(byte[] key, Consumer<KeyWatcher> action) {
     byPrefixLength
         .headMap(key.length, true)
-        .forEach(
-            (length, byPrefix) -> {
-              for (KeyWatcher watcher :
-                  byPrefix.getOrDefault(ByteBuffer.wrap(key, 0, length), Set.of())) {
-                if (watcher.range.contains(key)) {
-                  action.accept(watcher);
-                }
-              }
-            });
+        .forEach((length, byPrefix) -> {
+          for (KeyWatcher watcher :
+              byPrefix.getOrDefault(ByteBuffer.wrap(key, 0, length), Set.of())) {
+            if (watcher.range.contains(key)) {
+              action.accept(watcher);
+            }
+          }
+        });
   }
 }

@@ -102,14 +102,13 @@ public final class ActivityLog {
   synchronized void measured(Map<Flow, Flow.Amount> rows) {
     long nowNanos = nanos.getAsLong();
     Map<Flow, Flow.Amount> all = new HashMap<>();
-    rows.forEach(
-        (flow, amount) -> {
-          if (flow.kind().isLevel()) {
-            all.put(flow, amount);
-          } else {
-            table.add(flow, amount, nowNanos);
-          }
-        });
+    rows.forEach((flow, amount) -> {
+      if (flow.kind().isLevel()) {
+        all.put(flow, amount);
+      } else {
+        table.add(flow, amount, nowNanos);
+      }
+    });
     levels
         .values()
         .forEach(

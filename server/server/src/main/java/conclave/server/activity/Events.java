@@ -81,11 +81,10 @@ final class Events {
 
   /** The deletion of a subtree replaces those of its parts. */
   private static void makeRoom(List<Event> deletions, Event next) {
-    deletions.removeIf(
-        each ->
-            Objects.equals(each.client(), next.client())
-                && each.path().startsWith(next.path() + "/")
-                && each.time().fromNanos() - next.time().fromNanos() >= 0);
+    deletions.removeIf(each ->
+        Objects.equals(each.client(), next.client())
+            && each.path().startsWith(next.path() + "/")
+            && each.time().fromNanos() - next.time().fromNanos() >= 0);
     List<Event> own =
         deletions.stream().filter(each -> Objects.equals(each.client(), next.client())).toList();
     if (own.size() >= KEPT_DELETIONS_OF_A_CLIENT) {

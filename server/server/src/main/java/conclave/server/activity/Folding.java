@@ -79,24 +79,23 @@ final class Folding {
             .skip(MAX_FAILURES)
             .map(Map.Entry::getKey)
             .collect(Collectors.toSet());
-    rows.forEach(
-        (flow, amount) -> {
-          Flow total = flow.total();
-          Amount all = Objects.requireNonNull(totals.get(total));
-          double share =
-              amount.count() / Math.max(1, all.count()) + amount.cost() / Math.max(1, all.cost());
-          if (rare.contains(total)) {
-            targets.put(flow, new Flow(total.client(), flow.kind(), flow.operation(), "", "other"));
-          } else {
-            small.add(
-                new Row(
-                    flow,
-                    total,
-                    flow.client().host(),
-                    Prefixes.of(flow.path()),
-                    share * Math.sqrt(Math.sqrt(all.cost()))));
-          }
-        });
+    rows.forEach((flow, amount) -> {
+      Flow total = flow.total();
+      Amount all = Objects.requireNonNull(totals.get(total));
+      double share =
+          amount.count() / Math.max(1, all.count()) + amount.cost() / Math.max(1, all.cost());
+      if (rare.contains(total)) {
+        targets.put(flow, new Flow(total.client(), flow.kind(), flow.operation(), "", "other"));
+      } else {
+        small.add(
+            new Row(
+                flow,
+                total,
+                flow.client().host(),
+                Prefixes.of(flow.path()),
+                share * Math.sqrt(Math.sqrt(all.cost()))));
+      }
+    });
   }
 
   private void keep(double least) {
@@ -124,19 +123,18 @@ final class Folding {
               : left)
           .add(row);
     }
-    groups.forEach(
-        (group, rows) -> {
-          double weight = 0;
-          for (Row row : rows) {
-            weight += row.weight;
-          }
-          if (weight >= least * size(group)) {
-            Flow common = common(rows);
-            rows.forEach(row -> targets.put(row.flow, common));
-          } else {
-            left.addAll(rows);
-          }
-        });
+    groups.forEach((group, rows) -> {
+      double weight = 0;
+      for (Row row : rows) {
+        weight += row.weight;
+      }
+      if (weight >= least * size(group)) {
+        Flow common = common(rows);
+        rows.forEach(row -> targets.put(row.flow, common));
+      } else {
+        left.addAll(rows);
+      }
+    });
     small = left;
   }
 

@@ -87,10 +87,9 @@ public final class Growth {
             .distinct()
             .toList();
     return now.sizes().values().stream()
-        .map(
-            size ->
-                new Trend(
-                    size, earlier.stream().map(then -> change(then, now.atNanos(), size)).toList()))
+        .map(size ->
+            new Trend(
+                size, earlier.stream().map(then -> change(then, now.atNanos(), size)).toList()))
         .toList();
   }
 

@@ -50,19 +50,18 @@ public final class Holdings<C> {
         OptionalLong.of(nowNanos + INTERVAL_NANOS + NANOS_PER_CONNECTION * connections.size());
     Map<Flow, Amount> rows = new HashMap<>();
     int stride = 1 + connections.size() / MAX_EXACT;
-    counts.forEach(
-        (name, countOf) -> {
-          int seen = 0;
-          for (C connection : connections) {
-            long count = countOf.applyAsLong(connection);
-            if (count >= LITTLE || count > 0 && ++seen % stride == 0) {
-              rows.merge(
-                  new Flow(originOf.apply(connection), Flow.Kind.HELD, name, ""),
-                  Amount.exactly((double) count, 0).scaled(count >= LITTLE ? 1 : stride),
-                  Amount::plus);
-            }
-          }
-        });
+    counts.forEach((name, countOf) -> {
+      int seen = 0;
+      for (C connection : connections) {
+        long count = countOf.applyAsLong(connection);
+        if (count >= LITTLE || count > 0 && ++seen % stride == 0) {
+          rows.merge(
+              new Flow(originOf.apply(connection), Flow.Kind.HELD, name, ""),
+              Amount.exactly((double) count, 0).scaled(count >= LITTLE ? 1 : stride),
+              Amount::plus);
+        }
+      }
+    });
     inbox.held(this, rows);
     return true;
   }

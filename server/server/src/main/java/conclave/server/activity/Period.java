@@ -58,12 +58,11 @@ record Period(Span time, List<Flow> flows, List<Amount> amounts) {
     Predicate<Flow> hasFallen = fallen(earlier, later);
     Map<Flow, Amount> rows = new HashMap<>(later);
     rows.keySet().removeIf(hasFallen);
-    earlier.forEach(
-        (flow, amount) -> {
-          if (hasFallen.test(flow)) {
-            rows.put(flow, amount);
-          }
-        });
+    earlier.forEach((flow, amount) -> {
+      if (hasFallen.test(flow)) {
+        rows.put(flow, amount);
+      }
+    });
     return rows;
   }
 

@@ -22,12 +22,9 @@ public record SlowRequest(
     long[] offsets =
         stages.stream()
             .flatMapToLong(each -> LongStream.of(each.span().fromNanos(), each.span().untilNanos()))
-            .map(
-                nanos ->
-                    Math.max(
-                        0,
-                        Math.min(
-                            nanos - total.fromNanos(), total.untilNanos() - total.fromNanos())))
+            .map(nanos ->
+                Math.max(
+                    0, Math.min(nanos - total.fromNanos(), total.untilNanos() - total.fromNanos())))
             .sorted()
             .toArray();
     Map<Wait, Long> waits = new EnumMap<>(Wait.class);
@@ -52,9 +49,8 @@ public record SlowRequest(
     String waits =
         waitsMs.entrySet().stream()
             .sorted(Map.Entry.<Wait, Long>comparingByValue().reversed())
-            .map(
-                each ->
-                    each.getKey().name().toLowerCase(Locale.ROOT) + " " + each.getValue() + " ms")
+            .map(each ->
+                each.getKey().name().toLowerCase(Locale.ROOT) + " " + each.getValue() + " ms")
             .collect(Collectors.joining(", "));
     return "%s from %s took %s ms (%s)"
         .formatted(

@@ -27,13 +27,12 @@ public final class TableView {
   /** Returns the peaks of a row of {@link #series} in those periods that were joined. */
   public Map<Integer, Amount> peaks(Map<Integer, Amount> amounts) {
     Map<Integer, Amount> peaks = new HashMap<>();
-    amounts.forEach(
-        (index, amount) -> {
-          Span time = periods.get(index).time();
-          if (time.untilNanos() - time.fromNanos() > ActivityTable.PERIOD_NANOS) {
-            peaks.put(index, amount.peak());
-          }
-        });
+    amounts.forEach((index, amount) -> {
+      Span time = periods.get(index).time();
+      if (time.untilNanos() - time.fromNanos() > ActivityTable.PERIOD_NANOS) {
+        peaks.put(index, amount.peak());
+      }
+    });
     return peaks;
   }
 

@@ -201,9 +201,8 @@ public final class FourLetterWords {
 
   private static String featureFlags(Set<KeeperFlag> offered) {
     return Arrays.stream(KeeperFlag.values())
-        .map(
-            flag ->
-                flag.name().toLowerCase(Locale.ROOT) + (offered.contains(flag) ? "\t1\n" : "\t0\n"))
+        .map(flag ->
+            flag.name().toLowerCase(Locale.ROOT) + (offered.contains(flag) ? "\t1\n" : "\t0\n"))
         .collect(Collectors.joining());
   }
 

@@ -218,32 +218,29 @@ public enum Gauge implements ServerMetric {
   CLIENT_CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS(
       Topic.SERVER,
       "Unix time at which the first certificate expires that a client has used here within an hour",
-      server(
-          view ->
-              view.clientCertificates().stream()
-                  .findFirst()
-                  .map(first -> first.expiry().getEpochSecond())
-                  .orElse(null))),
+      server(view ->
+          view.clientCertificates().stream()
+              .findFirst()
+              .map(first -> first.expiry().getEpochSecond())
+              .orElse(null))),
   DUE_CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS(
       Topic.SERVER,
       "with TLS: the first expiry among this server's certificates that are due for renewal; 0 if none is",
-      server(
-          view ->
-              view.certificateExpiry().isEmpty()
-                  ? null
-                  : view.dueCertificateExpiry().map(Instant::getEpochSecond).orElse(0L))),
+      server(view ->
+          view.certificateExpiry().isEmpty()
+              ? null
+              : view.dueCertificateExpiry().map(Instant::getEpochSecond).orElse(0L))),
   DUE_CLIENT_CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS(
       Topic.SERVER,
       "with TLS: the first expiry among clients' certificates that are due for renewal; 0 if none is",
-      server(
-          view ->
-              view.certificateExpiry().isEmpty()
-                  ? null
-                  : view.clientCertificates().stream()
-                      .flatMap(each -> each.dueExpiry().stream())
-                      .map(Instant::getEpochSecond)
-                      .min(Long::compare)
-                      .orElse(0L))),
+      server(view ->
+          view.certificateExpiry().isEmpty()
+              ? null
+              : view.clientCertificates().stream()
+                  .flatMap(each -> each.dueExpiry().stream())
+                  .map(Instant::getEpochSecond)
+                  .min(Long::compare)
+                  .orElse(0L))),
   ETCD_KEYS(Topic.KEYS, "keys", keys(KeyView::keys)),
   ETCD_LEASES(Topic.KEYS, "leases", keys(KeyView::leases)),
   ETCD_WATCHERS(Topic.KEYS, "watchers on this server", keys(KeyView::watchers)),

@@ -58,17 +58,16 @@ public final class LogQueue {
     long bytes = (long) LINE_BYTES + length;
     queuedBytes.addAndGet(bytes);
     UNWRITTEN_LINES.incrementAndGet();
-    writer.execute(
-        () -> {
-          try {
-            write.run();
-          } finally {
-            if (queuedBytes.addAndGet(-bytes) < FULL_BYTES / 2) {
-              reportDrops();
-            }
-            UNWRITTEN_LINES.decrementAndGet();
-          }
-        });
+    writer.execute(() -> {
+      try {
+        write.run();
+      } finally {
+        if (queuedBytes.addAndGet(-bytes) < FULL_BYTES / 2) {
+          reportDrops();
+        }
+        UNWRITTEN_LINES.decrementAndGet();
+      }
+    });
   }
 
   private void reportDrops() {

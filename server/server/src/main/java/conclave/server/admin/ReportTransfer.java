@@ -153,17 +153,16 @@ public final class ReportTransfer {
     unread.add(piece.length);
     target
         .send(piece)
-        .addListener(
-            sent -> {
-              unread.add(-piece.length);
-              if (sent.isSuccess()) {
-                // Unlike execute(), this lets the event loop read its sockets first.
-                eventLoop.schedule(() -> send(pieces), 0, TimeUnit.MILLISECONDS);
-              } else {
-                end();
-                target.abort();
-              }
-            });
+        .addListener(sent -> {
+          unread.add(-piece.length);
+          if (sent.isSuccess()) {
+            // Unlike execute(), this lets the event loop read its sockets first.
+            eventLoop.schedule(() -> send(pieces), 0, TimeUnit.MILLISECONDS);
+          } else {
+            end();
+            target.abort();
+          }
+        });
   }
 
   private void fail(Throwable cause) {

@@ -51,18 +51,15 @@ public final class SequenceOverflow {
             && view.config().security().enforcedAuthSchemes().isEmpty()
             && view.secureClientPort() < 0;
     return view.highCounters().stream()
-        .map(
-            each ->
-                new Problem(
-                    each.hasOverflowed()
-                        ? Problem.Code.COUNTER_OVERFLOW
-                        : Problem.Code.HIGH_COUNTER,
-                    "the "
-                        + text(
-                            each,
-                            isOpen && each.isPublic()
-                                ? each.path()
-                                : "a znode that the servers' logs name")))
+        .map(each ->
+            new Problem(
+                each.hasOverflowed() ? Problem.Code.COUNTER_OVERFLOW : Problem.Code.HIGH_COUNTER,
+                "the "
+                    + text(
+                        each,
+                        isOpen && each.isPublic()
+                            ? each.path()
+                            : "a znode that the servers' logs name")))
         .toList();
   }
 

@@ -108,9 +108,8 @@ public final class ServerMetrics {
     for (Recorder recorder : recorders) {
       recorder
           .namespaces(metric)
-          .forEach(
-              (name, cells) ->
-                  cells.addTo(totals.computeIfAbsent(name, n -> new SummaryValues.Builder())));
+          .forEach((name, cells) ->
+              cells.addTo(totals.computeIfAbsent(name, n -> new SummaryValues.Builder())));
     }
     SortedMap<String, SummaryValues> values = new TreeMap<>();
     totals.forEach((name, total) -> values.put(name, total.build()));

@@ -21,11 +21,10 @@ public final class SessionsByPath implements Iterator<Map.Entry<String, List<Lon
     cursors =
         new PriorityQueue<>(
             Comparator.comparing(Cursor::path, order).thenComparingLong(Cursor::session));
-    bySession.forEach(
-        (session, paths) -> {
-          paths.sort(order);
-          advance(session, paths.iterator());
-        });
+    bySession.forEach((session, paths) -> {
+      paths.sort(order);
+      advance(session, paths.iterator());
+    });
   }
 
   private void advance(long session, Iterator<String> paths) {

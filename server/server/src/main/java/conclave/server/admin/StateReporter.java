@@ -140,16 +140,15 @@ final class StateReporter {
   private Set<Protected> protections() {
     Protection settings = view.config().security().protection();
     Set<Protected> all = EnumSet.allOf(Protected.class);
-    all.removeIf(
-        each ->
-            !switch (each) {
-              case ROOT -> settings.root();
-              case SUBTREES -> settings.subtrees() && !view.config().features().skipAcl();
-              case SNAPSHOTS -> settings.coversSnapshots();
-              case COMMANDS -> settings.commands();
-              case KEYS -> settings.keys();
-              case SESSIONS -> settings.root() && view.config().get(Settings.PROTECT_SESSIONS);
-            });
+    all.removeIf(each ->
+        !switch (each) {
+          case ROOT -> settings.root();
+          case SUBTREES -> settings.subtrees() && !view.config().features().skipAcl();
+          case SNAPSHOTS -> settings.coversSnapshots();
+          case COMMANDS -> settings.commands();
+          case KEYS -> settings.keys();
+          case SESSIONS -> settings.root() && view.config().get(Settings.PROTECT_SESSIONS);
+        });
     return all;
   }
 }

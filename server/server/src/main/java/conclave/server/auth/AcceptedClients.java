@@ -98,19 +98,16 @@ record AcceptedClients(TlsSide side, List<X509Certificate> clients, List<X509Cer
     HandshakeQueue.Steps steps = queue.new Steps();
     SslHandler handler = side.newHandler(allocator, host, port, steps, waiting, at);
     Future<Channel> handshake = handler.handshakeFuture();
-    handshake.addListener(
-        ended -> {
-          steps.cancel();
-          List<X509Certificate> chain =
-              ended.isSuccess()
-                  ? CheckedSslHandler.chainOf(handler.engine().getSession())
-                  : List.of();
-          if (!chain.isEmpty() && !isOfMember(chain)) {
-            Runnable closed =
-                presented.connected(CertificateNames.holder(chain.get(0)), Validity.of(chain));
-            handshake.getNow().closeFuture().addListener(done -> closed.run());
-          }
-        });
+    handshake.addListener(ended -> {
+      steps.cancel();
+      List<X509Certificate> chain =
+          ended.isSuccess() ? CheckedSslHandler.chainOf(handler.engine().getSession()) : List.of();
+      if (!chain.isEmpty() && !isOfMember(chain)) {
+        Runnable closed =
+            presented.connected(CertificateNames.holder(chain.get(0)), Validity.of(chain));
+        handshake.getNow().closeFuture().addListener(done -> closed.run());
+      }
+    });
     return handler;
   }
 

@@ -25,10 +25,9 @@ public final class Authorities {
     return anyAccepts(ofMembers, ofClients)
         || anyAccepts(ofClients, issuers)
         || chains(members.connectingKeyStore()).stream()
-            .anyMatch(
-                chain ->
-                    anyAccepts(issuers, chain)
-                        && anyAccepts(ofClients, chain.subList(1, chain.size())));
+            .anyMatch(chain ->
+                anyAccepts(issuers, chain)
+                    && anyAccepts(ofClients, chain.subList(1, chain.size())));
   }
 
   /** Whether a trust store that can be read trusts no certificate of a key store. Reads files. */

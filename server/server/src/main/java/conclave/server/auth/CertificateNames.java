@@ -122,10 +122,9 @@ final class CertificateNames {
   static boolean areSame(X509Certificate first, X509Certificate second) {
     return first.getSubjectX500Principal().equals(second.getSubjectX500Principal())
         && Stream.of(DNS, URI, ADDRESS)
-            .allMatch(
-                type ->
-                    Set.copyOf(alternatives(first, type))
-                        .equals(Set.copyOf(alternatives(second, type))));
+            .allMatch(type ->
+                Set.copyOf(alternatives(first, type))
+                    .equals(Set.copyOf(alternatives(second, type))));
   }
 
   /** All names in a certificate, for messages. */

@@ -72,12 +72,11 @@ final class CheckedSslHandler extends SslHandler {
   public void handlerAdded(ChannelHandlerContext context) throws Exception {
     context.pipeline().addAfter(context.name(), null, new Gate());
     super.handshakeFuture()
-        .addListener(
-            ended -> {
-              if (!ended.isSuccess()) {
-                checked.tryFailure(ended.cause());
-              }
-            });
+        .addListener(ended -> {
+          if (!ended.isSuccess()) {
+            checked.tryFailure(ended.cause());
+          }
+        });
     super.handlerAdded(context);
   }
 

@@ -143,12 +143,11 @@ public final class ClientTls implements AutoCloseable {
    * @param whenTls called on the event loop before the handshake if the connection uses TLS
    */
   public ChannelHandler newDetector(InetSocketAddress remote, Consumer<SslHandler> whenTls) {
-    return TlsDetector.adding(
-        allocator -> {
-          SslHandler handler = newHandler(allocator, remote);
-          whenTls.accept(handler);
-          return handler;
-        });
+    return TlsDetector.adding(allocator -> {
+      SslHandler handler = newHandler(allocator, remote);
+      whenTls.accept(handler);
+      return handler;
+    });
   }
 
   /** Returns a context that connects with a server's own stores. It verifies no host names. */

@@ -151,11 +151,10 @@ final class HostCheck {
         await(
             reverse
                 .usable()
-                .thenCompose(
-                    name ->
-                        name.filter(this::matches)
-                            .map(this::usableAddresses)
-                            .orElse(completedFuture(Optional.empty()))),
+                .thenCompose(name ->
+                    name.filter(this::matches)
+                        .map(this::usableAddresses)
+                        .orElse(completedFuture(Optional.empty()))),
             found -> found.contains(address));
       }
       await(reverse.fresh(), this::matches);
@@ -185,12 +184,11 @@ final class HostCheck {
 
     private <T> void await(CompletableFuture<Optional<T>> answer, Predicate<T> isMatch) {
       steps.add(
-          answer.thenAccept(
-              found -> {
-                if (found.filter(isMatch).isPresent()) {
-                  result.complete(null);
-                }
-              }));
+          answer.thenAccept(found -> {
+            if (found.filter(isMatch).isPresent()) {
+              result.complete(null);
+            }
+          }));
     }
 
     private CertificateException mismatch(boolean isAddress) {

@@ -1,8 +1,7 @@
 package conclave.server.auth;
 
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Callable;
 import java.util.Map;
+import java.util.concurrent.CompletionException;
 import javax.security.auth.Subject;
 import javax.security.auth.callback.CallbackHandler;
 import javax.security.auth.kerberos.KerberosPrincipal;
@@ -49,8 +48,7 @@ record KerberosAcceptor(ServiceKeys keys, String service, String host) {
     try {
       return Subject.callAs(
           keys.subject(),
-          
-              () -> Sasl.createSaslServer("GSSAPI", service, boundHost, Map.of(), handler));
+          () -> Sasl.createSaslServer("GSSAPI", service, boundHost, Map.of(), handler));
     } catch (CompletionException e) {
       throw new SaslException("cannot use the keys of " + service + "/" + host, e);
     }

@@ -116,9 +116,7 @@ final class MemberCertificates {
     return name != null
         && hosts().stream()
             .filter(host -> HostCheck.has(certificate, host))
-            .anyMatch(
-                host ->
-                    HostCheck.has(certificate, name)
-                        || name.equals(CertificateMarks.commonName(host)));
+            .anyMatch(host ->
+                HostCheck.has(certificate, name) || name.equals(CertificateMarks.commonName(host)));
   }
 }

@@ -30,11 +30,10 @@ final class PresentedCertificates {
 
     /** Only a handshake shows that a client still has no newer short-lived certificate. */
     Optional<Instant> dueExpiry(Instant now) {
-      return validity.firstExpiry(
-          period ->
-              !period.isShort()
-                  ? period.isDueAt(now)
-                  : period.isDueAt(presented) && now.isBefore(period.notAfter().plus(RETENTION)));
+      return validity.firstExpiry(period ->
+          !period.isShort()
+              ? period.isDueAt(now)
+              : period.isDueAt(presented) && now.isBefore(period.notAfter().plus(RETENTION)));
     }
   }
 
@@ -74,13 +73,12 @@ final class PresentedCertificates {
   synchronized List<ClientCertificate> all() {
     forgetUnused();
     return uses.entrySet().stream()
-        .map(
-            each ->
-                new ClientCertificate(
-                    each.getKey().subject(),
-                    each.getKey().expiry(),
-                    each.getValue().connections > 0,
-                    each.getValue().dueExpiry(clock.instant())))
+        .map(each ->
+            new ClientCertificate(
+                each.getKey().subject(),
+                each.getKey().expiry(),
+                each.getValue().connections > 0,
+                each.getValue().dueExpiry(clock.instant())))
         .toList();
   }
 

@@ -39,17 +39,16 @@ final class ServiceKeys {
   }
 
   private static void reloadWhileUsed(WeakReference<ServiceKeys> reference) {
-    LATER.execute(
-        () -> {
-          ServiceKeys keys = reference.get();
-          if (keys != null) {
-            try {
-              keys.current = keys.read();
-            } finally {
-              reloadWhileUsed(reference);
-            }
-          }
-        });
+    LATER.execute(() -> {
+      ServiceKeys keys = reference.get();
+      if (keys != null) {
+        try {
+          keys.current = keys.read();
+        } finally {
+          reloadWhileUsed(reference);
+        }
+      }
+    });
   }
 
   private Subject read() {

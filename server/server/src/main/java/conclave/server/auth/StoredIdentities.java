@@ -144,17 +144,16 @@ public final class StoredIdentities {
         new Request.Create(
             OpCode.CREATE, SessionBinding.PATH, fresh, List.of(new Acl(0, Id.ANYONE)), 0, 0);
     OwnSession.execute(replica, create)
-        .thenAccept(
-            error -> {
-              // After any other refusal, each attempt would add transactions in vain.
-              if (error == ErrorCode.CONNECTION_LOSS || error == ErrorCode.SESSION_EXPIRED) {
-                replica.runAfter(RETRY_MS, this::ensureSecret);
-              } else if (error != ErrorCode.OK && error != ErrorCode.NODE_EXISTS) {
-                LOG.warn(
-                    "protect.sessions has no effect, because {} can't be created: {}",
-                    SessionBinding.PATH,
-                    error);
-              }
-            });
+        .thenAccept(error -> {
+          // After any other refusal, each attempt would add transactions in vain.
+          if (error == ErrorCode.CONNECTION_LOSS || error == ErrorCode.SESSION_EXPIRED) {
+            replica.runAfter(RETRY_MS, this::ensureSecret);
+          } else if (error != ErrorCode.OK && error != ErrorCode.NODE_EXISTS) {
+            LOG.warn(
+                "protect.sessions has no effect, because {} can't be created: {}",
+                SessionBinding.PATH,
+                error);
+          }
+        });
   }
 }

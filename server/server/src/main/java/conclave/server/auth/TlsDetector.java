@@ -29,11 +29,8 @@ public final class TlsDetector extends ByteToMessageDecoder {
 
   /** Adds the handler for TLS if the connection uses it. */
   static TlsDetector adding(Function<ByteBufAllocator, SslHandler> newHandler) {
-    return new TlsDetector(
-        (context, in) ->
-            context
-                .pipeline()
-                .replace(context.handler(), "tls", newHandler.apply(context.alloc())));
+    return new TlsDetector((context, in) ->
+        context.pipeline().replace(context.handler(), "tls", newHandler.apply(context.alloc())));
   }
 
   @Override

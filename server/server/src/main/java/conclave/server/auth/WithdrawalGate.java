@@ -52,20 +52,18 @@ public final class WithdrawalGate {
   void watch(SslHandler handler) {
     handler
         .handshakeFuture()
-        .addListener(
-            ended -> {
-              X509Certificate certificate =
-                  ended.isSuccess() ? ClientTls.certificateOf(handler) : null;
-              if (certificate != null && ended.getNow() instanceof Channel channel) {
-                ChannelHandlerContext connection = channel.pipeline().context(handler);
-                if (connection != null) {
-                  open.put(connection, certificate);
-                  channel.closeFuture().addListener(closed -> open.remove(connection));
-                  // The list may have changed since the check.
-                  closeIfWithdrawn(connection, certificate);
-                }
-              }
-            });
+        .addListener(ended -> {
+          X509Certificate certificate = ended.isSuccess() ? ClientTls.certificateOf(handler) : null;
+          if (certificate != null && ended.getNow() instanceof Channel channel) {
+            ChannelHandlerContext connection = channel.pipeline().context(handler);
+            if (connection != null) {
+              open.put(connection, certificate);
+              channel.closeFuture().addListener(closed -> open.remove(connection));
+              // The list may have changed since the check.
+              closeIfWithdrawn(connection, certificate);
+            }
+          }
+        });
   }
 
   /** Closes the socket itself, because HTTP/2 would wait for its open streams. */

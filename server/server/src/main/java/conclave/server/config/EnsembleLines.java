@@ -192,15 +192,13 @@ final class EnsembleLines {
                 .formatted(server.id()));
       }
     }
-    groupOfServer.forEach(
-        (id, group) -> {
-          EnsembleServer server = servers.get(id);
-          if ((server == null || server.observer()) && !weights.containsKey(id)) {
-            options.problem(
-                "group.%s has server %s, but server.%s isn't a participant"
-                    .formatted(group, id, id));
-          }
-        });
+    groupOfServer.forEach((id, group) -> {
+      EnsembleServer server = servers.get(id);
+      if ((server == null || server.observer()) && !weights.containsKey(id)) {
+        options.problem(
+            "group.%s has server %s, but server.%s isn't a participant".formatted(group, id, id));
+      }
+    });
   }
 
   private static @Nullable Long number(String text) {

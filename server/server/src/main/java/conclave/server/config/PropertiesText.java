@@ -98,8 +98,7 @@ record PropertiesText(String fileName, List<PropertiesText.Entry> entries, List<
     } catch (IOException e) {
       throw new UncheckedIOException("reading a string cannot fail", e);
     }
-    one.forEach(
-        (key, value) ->
-            entries.add(new Entry(line, key.toString().trim(), value.toString().trim())));
+    one.forEach((key, value) ->
+        entries.add(new Entry(line, key.toString().trim(), value.toString().trim())));
   }
 }

@@ -82,17 +82,16 @@ final class SecuritySettings {
       schemes.add("digest");
     }
     SortedMap<String, SettingText> providers = options.family(Settings.AUTH_PROVIDER_N);
-    providers.forEach(
-        (name, className) -> {
-          String scheme =
-              className.className(
-                  "",
-                  ApacheClasses.AUTH_PROVIDERS,
-                  "clients can't authenticate by its scheme, and ACL entries with it match no client");
-          if (!scheme.isEmpty()) {
-            schemes.add(scheme);
-          }
-        });
+    providers.forEach((name, className) -> {
+      String scheme =
+          className.className(
+              "",
+              ApacheClasses.AUTH_PROVIDERS,
+              "clients can't authenticate by its scheme, and ACL entries with it match no client");
+      if (!scheme.isEmpty()) {
+        schemes.add(scheme);
+      }
+    });
     // As in ZooKeeper, a TLS port without a configured provider uses x509.
     boolean tlsIsUsed = ports.secureClient() != null || clientTls.portUnification();
     SettingText ofTls = providers.get(clientTls.authProvider());

@@ -888,10 +888,9 @@ public record ServerConfig(
       return new EnsembleMember(
           id,
           addresses.stream()
-              .map(
-                  at ->
-                      new EnsembleMember.Address(
-                          at.host(), at.quorumPort(), at.electionPort(), at.scheme()))
+              .map(at ->
+                  new EnsembleMember.Address(
+                      at.host(), at.quorumPort(), at.electionPort(), at.scheme()))
               .toList(),
           observer,
           client == null

@@ -77,12 +77,10 @@ public final class ServerIds {
       String hostName, Collection<ServerConfig.EnsembleServer> servers) {
     List<ServerConfig.EnsembleServer> matching =
         servers.stream()
-            .filter(
-                server ->
-                    server.addresses().stream()
-                        .anyMatch(
-                            at ->
-                                beginsWith(at.host(), hostName) || beginsWith(hostName, at.host())))
+            .filter(server ->
+                server.addresses().stream()
+                    .anyMatch(
+                        at -> beginsWith(at.host(), hostName) || beginsWith(hostName, at.host())))
             .toList();
     return matching.size() == 1 && !hostName.isEmpty()
         ? OptionalLong.of(matching.get(0).id())

@@ -73,12 +73,11 @@ final class SettingLookup {
     unknownSettings.addAll(environment.unknown());
     environment
         .settings()
-        .forEach(
-            (key, variable) -> {
-              if (!variable.isOnlyProperty() && !(isDynamic && StaticFile.hasMoved(key, false))) {
-                file.put(key, new PropertiesText.Entry(NO_LINE, key, variable.value()));
-              }
-            });
+        .forEach((key, variable) -> {
+          if (!variable.isOnlyProperty() && !(isDynamic && StaticFile.hasMoved(key, false))) {
+            file.put(key, new PropertiesText.Entry(NO_LINE, key, variable.value()));
+          }
+        });
   }
 
   /** Applies {@code pathsRelativeToFile}, before any path is read. */
@@ -227,25 +226,23 @@ final class SettingLookup {
   /** All settings with this prefix from both sources, by the rest of the key. */
   private SortedMap<String, SettingText> propertiesStarting(String keyPrefix) {
     SortedMap<String, SettingText> found = new TreeMap<>();
-    systemProperties.forEach(
-        (name, value) -> {
-          if (name.startsWith(PREFIX + keyPrefix)) {
-            found.put(name.substring(PREFIX.length() + keyPrefix.length()), onCommandLine(name));
-          }
-        });
+    systemProperties.forEach((name, value) -> {
+      if (name.startsWith(PREFIX + keyPrefix)) {
+        found.put(name.substring(PREFIX.length() + keyPrefix.length()), onCommandLine(name));
+      }
+    });
     found.putAll(inFileStarting(keyPrefix));
     return found;
   }
 
   SortedMap<String, SettingText> inFileStarting(String keyPrefix) {
     SortedMap<String, SettingText> found = new TreeMap<>();
-    file.forEach(
-        (key, entry) -> {
-          if (key.startsWith(keyPrefix)) {
-            known.add(key);
-            found.put(key.substring(keyPrefix.length()), fromFile(entry, Numbers.DECIMAL));
-          }
-        });
+    file.forEach((key, entry) -> {
+      if (key.startsWith(keyPrefix)) {
+        known.add(key);
+        found.put(key.substring(keyPrefix.length()), fromFile(entry, Numbers.DECIMAL));
+      }
+    });
     return found;
   }
 

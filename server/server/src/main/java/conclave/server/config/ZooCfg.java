@@ -638,13 +638,12 @@ public final class ZooCfg {
     // Other settings of metricsProvider. belong to the provider and never become properties.
     options
         .inFileStarting("metricsProvider.")
-        .forEach(
-            (name, setting) -> {
-              if (name.startsWith("ssl.") || name.equals("httpsPort")) {
-                setting.warn(
-                    "has no effect: metricsProvider.httpPort has no TLS. Scrape /metrics at the AdminServer, with protect.commands=true or admin.forceHttps=true");
-              }
-            });
+        .forEach((name, setting) -> {
+          if (name.startsWith("ssl.") || name.equals("httpsPort")) {
+            setting.warn(
+                "has no effect: metricsProvider.httpPort has no TLS. Scrape /metrics at the AdminServer, with protect.commands=true or admin.forceHttps=true");
+          }
+        });
     return metrics;
   }
 

@@ -136,10 +136,9 @@ sealed interface EtcdMemberCall {
       List<EnsembleMember.Address> addresses =
           urls.stream()
               .sorted(Comparator.comparing(PeerUrl::host).thenComparing(PeerUrl::quorumPort))
-              .map(
-                  url ->
-                      new EnsembleMember.Address(
-                          url.host(), url.quorumPort(), url.quorumPort(), url.scheme()))
+              .map(url ->
+                  new EnsembleMember.Address(
+                      url.host(), url.quorumPort(), url.quorumPort(), url.scheme()))
               .distinct()
               .toList();
       return planned(new EnsembleMember(id, addresses, isObserver, null), current);
@@ -164,10 +163,8 @@ sealed interface EtcdMemberCall {
               "a member has three ports: use a peer URL like http://HOST:2888?electionPort=3888&clientPort=2181, or \"conclave member\""));
     }
     if (addresses.stream()
-        .anyMatch(
-            at ->
-                Stream.of(at.quorumPort(), at.electionPort(), client.port()).distinct().count()
-                    < 3)) {
+        .anyMatch(at ->
+            Stream.of(at.quorumPort(), at.electionPort(), client.port()).distinct().count() < 3)) {
       return new Impossible(
           new Refused("the quorum port, the election port and the client port must differ"));
     }

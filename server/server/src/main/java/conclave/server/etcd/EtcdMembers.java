@@ -128,9 +128,8 @@ final class EtcdMembers {
     PeerScheme implied = StatedSchemes.implied(status.config()).orElse(PeerScheme.HTTP);
     Stream<String> urls =
         server.addresses().stream()
-            .map(
-                at ->
-                    at.scheme().orElse(implied).prefix() + new HostPort(at.host(), at.quorumPort()))
+            .map(at ->
+                at.scheme().orElse(implied).prefix() + new HostPort(at.host(), at.quorumPort()))
             .map(EtcdUrl::shortened);
     return new KeyspaceService.Member(
         id,

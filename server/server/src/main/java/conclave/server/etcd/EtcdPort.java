@@ -195,15 +195,14 @@ public final class EtcdPort implements ServerStatus.EtcdPortView, AutoCloseable 
       SslHandler handler = tls.newEtcdHandler(allocator, client);
       handler
           .handshakeFuture()
-          .addListener(
-              done -> {
-                Throwable failure = done.cause();
-                // TCP probes and Kubernetes close connections before the handshake.
-                if (failure != null && !(failure instanceof ClosedChannelException)) {
-                  refusals.refused(
-                      "a TLS handshake that failed: " + HandshakeFailure.reason(failure), client);
-                }
-              });
+          .addListener(done -> {
+            Throwable failure = done.cause();
+            // TCP probes and Kubernetes close connections before the handshake.
+            if (failure != null && !(failure instanceof ClosedChannelException)) {
+              refusals.refused(
+                  "a TLS handshake that failed: " + HandshakeFailure.reason(failure), client);
+            }
+          });
       return handler;
     };
   }

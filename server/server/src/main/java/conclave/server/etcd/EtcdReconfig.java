@@ -87,12 +87,11 @@ final class EtcdReconfig implements EtcdHost.Members {
         change instanceof MemberChange.Add
             ? awaitVote(planned.id(), awaitsVote)
             : CompletableFuture.completedStage(null);
-    return marked.thenCompose(
-        done -> {
-          Run run = new Run(planned, user);
-          run.attempt();
-          return run.result;
-        });
+    return marked.thenCompose(done -> {
+      Run run = new Run(planned, user);
+      run.attempt();
+      return run.result;
+    });
   }
 
   @Override

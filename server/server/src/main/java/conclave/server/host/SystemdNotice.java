@@ -43,16 +43,14 @@ public final class SystemdNotice {
             .channel(EpollDomainDatagramChannel.class)
             .handler(new ChannelInboundHandlerAdapter())
             .connect(new DomainSocketAddress(socket.replaceFirst("^@", "\0")));
-    connected.addListener(
-        unused ->
-            (connected.isSuccess() ? send(connected) : connected)
-                .addListener(
-                    sent -> {
-                      if (!sent.isSuccess()) {
-                        LOG.warn(FAILED, socket, sent.cause().getMessage());
-                      }
-                      loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
-                    }));
+    connected.addListener(unused ->
+        (connected.isSuccess() ? send(connected) : connected)
+            .addListener(sent -> {
+              if (!sent.isSuccess()) {
+                LOG.warn(FAILED, socket, sent.cause().getMessage());
+              }
+              loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+            }));
   }
 
   private static ChannelFuture send(ChannelFuture connected) {

@@ -121,17 +121,16 @@ record ActivityJson(Viewer viewer, long nowNanos, long nowMs) {
     List<Object> rows = new ArrayList<>();
     table
         .series(range)
-        .forEach(
-            (flow, amounts) -> {
-              if (viewer.sees(flow.client().api())) {
-                Map<String, @Nullable Object> members = columns(flow);
-                members.put("amounts", changes(amounts, times.size()));
-                if (!flow.kind().isLevel()) {
-                  members.put("peaks", changes(table.peaks(amounts), times.size()));
-                }
-                rows.add(members);
-              }
-            });
+        .forEach((flow, amounts) -> {
+          if (viewer.sees(flow.client().api())) {
+            Map<String, @Nullable Object> members = columns(flow);
+            members.put("amounts", changes(amounts, times.size()));
+            if (!flow.kind().isLevel()) {
+              members.put("peaks", changes(table.peaks(amounts), times.size()));
+            }
+            rows.add(members);
+          }
+        });
     return Json.object(
         "bounds_ms",
         Stream.concat(Stream.of(times.get(0).fromNanos()), times.stream().map(Span::untilNanos))
@@ -159,16 +158,13 @@ record ActivityJson(Viewer viewer, long nowNanos, long nowMs) {
 
   private Stream<Object> of(Api api, List<Growth.Trend> trends) {
     return trends.stream()
-        .filter(
-            each ->
-                viewer.sees(api)
-                    && viewer.shown(api, each.size().path()).equals(each.size().path()))
-        .map(
-            each -> {
-              Map<String, @Nullable Object> members = of(api, each.size());
-              members.put("changes", each.changes().stream().map(ActivityJson::of).toList());
-              return members;
-            });
+        .filter(each ->
+            viewer.sees(api) && viewer.shown(api, each.size().path()).equals(each.size().path()))
+        .map(each -> {
+          Map<String, @Nullable Object> members = of(api, each.size());
+          members.put("changes", each.changes().stream().map(ActivityJson::of).toList());
+          return members;
+        });
   }
 
   static Map<String, @Nullable Object> of(Api api, Size size) {

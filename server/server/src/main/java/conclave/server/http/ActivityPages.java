@@ -139,17 +139,16 @@ public final class ActivityPages implements AutoCloseable {
           Json.object(
               "certificates",
               view.clientCertificates().stream()
-                  .map(
-                      each ->
-                          Json.object(
-                              "subject",
-                              each.subject(),
-                              "expiry_ms",
-                              each.expiry().toEpochMilli(),
-                              "due_expiry_ms",
-                              each.dueExpiry().map(Instant::toEpochMilli).orElse(0L),
-                              "connected",
-                              each.isConnected()))
+                  .map(each ->
+                      Json.object(
+                          "subject",
+                          each.subject(),
+                          "expiry_ms",
+                          each.expiry().toEpochMilli(),
+                          "due_expiry_ms",
+                          each.dueExpiry().map(Instant::toEpochMilli).orElse(0L),
+                          "connected",
+                          each.isConnected()))
                   .toList(),
               "super_digest",
               access.isSuper(request) ? view.config().security().superDigest() : null);
@@ -242,12 +241,11 @@ public final class ActivityPages implements AutoCloseable {
     List<Size> found = sizes.ofKeys(prefix, query);
     return (ranksHistory ? HistorySizes.including(found, history, keyspace, query.limit()) : found)
         .stream()
-            .map(
-                size -> {
-                  Map<String, @Nullable Object> members = ActivityJson.of(Api.KEYS, size);
-                  members.put("history_bytes", history.getOrDefault(size.path(), 0L));
-                  return members;
-                })
+            .map(size -> {
+              Map<String, @Nullable Object> members = ActivityJson.of(Api.KEYS, size);
+              members.put("history_bytes", history.getOrDefault(size.path(), 0L));
+              return members;
+            })
             .toList();
   }
 

@@ -63,9 +63,8 @@ public final class PoolAllocations implements NotificationListener, AutoCloseabl
 
   synchronized void write(PrometheusText text) {
     text.family(JvmMetric.JVM_MEMORY_POOL_ALLOCATED_BYTES_TOTAL);
-    allocated.forEach(
-        (pool, bytes) ->
-            text.sample(JvmMetric.JVM_MEMORY_POOL_ALLOCATED_BYTES_TOTAL, bytes, "pool", pool));
+    allocated.forEach((pool, bytes) ->
+        text.sample(JvmMetric.JVM_MEMORY_POOL_ALLOCATED_BYTES_TOTAL, bytes, "pool", pool));
   }
 
   @Override

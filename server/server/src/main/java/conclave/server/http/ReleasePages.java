@@ -139,9 +139,8 @@ public record ReleasePages(ClientRelease release, AdminAccess access, ServerView
           .limit(number(order, kind.label(), 0, Integer.MAX_VALUE, 0))
           .forEach(chosen::add);
       Map<String, Integer> byTie = new TreeMap<>();
-      ofKind.forEach(
-          each ->
-              byTie.merge(each.tie() == null ? "movable" : each.tie().label(), 1, Integer::sum));
+      ofKind.forEach(each ->
+          byTie.merge(each.tie() == null ? "movable" : each.tie().label(), 1, Integer::sum));
       answer.put(kind.label(), byTie);
     }
     long rate = number(order, "per_second", 1, Integer.MAX_VALUE, DEFAULT_RATE);

@@ -68,9 +68,8 @@ final class TenantSeries {
     recent.forEach((name, use) -> load.merge(name, use.cost(), (old, add) -> old / 2 + add));
     choose();
     series.replaceAll((name, use) -> withoutGauges(use));
-    recent.forEach(
-        (name, use) ->
-            series.merge(series.containsKey(name) ? name : OTHER, use, TenantUsage::plus));
+    recent.forEach((name, use) ->
+        series.merge(series.containsKey(name) ? name : OTHER, use, TenantUsage::plus));
   }
 
   private static TenantUsage withoutGauges(TenantUsage use) {
@@ -91,10 +90,9 @@ final class TenantSeries {
     Set<String> named = new HashSet<>(series.keySet());
     named.remove(OTHER);
     Comparator<String> byLoad =
-        Comparator.comparingLong(
-            name ->
-                (NEGLIGIBLE_BYTES + load.getOrDefault(name, 0L))
-                    * (named.contains(name) ? ADVANTAGE : 1));
+        Comparator.comparingLong(name ->
+            (NEGLIGIBLE_BYTES + load.getOrDefault(name, 0L))
+                * (named.contains(name) ? ADVANTAGE : 1));
     Set<String> candidates = new HashSet<>(load.keySet());
     candidates.addAll(named);
     List<String> chosen =

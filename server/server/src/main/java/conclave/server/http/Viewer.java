@@ -38,13 +38,12 @@ record Viewer(Set<Api> apis, @Nullable List<Id> ids, SharedTree tree, AuthScheme
   boolean mayList(String path) {
     List<Id> reader = ids;
     return reader == null
-        || tree.look(
-            state -> {
-              List<Acl> acl = state.acl(path);
-              return acl == null
-                  ? !state.hasHadClosedAcls()
-                  : AclRules.permits(acl, Acl.READ, reader, schemes);
-            });
+        || tree.look(state -> {
+          List<Acl> acl = state.acl(path);
+          return acl == null
+              ? !state.hasHadClosedAcls()
+              : AclRules.permits(acl, Acl.READ, reader, schemes);
+        });
   }
 
   /** Returns a path or key up to the first name that is hidden. */

@@ -46,11 +46,10 @@ final class DiskWait {
   }
 
   static void run(Action operation) throws IOException {
-    call(
-        () -> {
-          operation.run();
-          return true;
-        });
+    call(() -> {
+      operation.run();
+      return true;
+    });
   }
 
   /** For how long the current operation has lasted; 0 without one. */

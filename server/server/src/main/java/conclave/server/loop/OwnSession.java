@@ -46,11 +46,10 @@ public final class OwnSession implements Client {
   private void submit(int cxid, Request next) {
     Submission submission =
         new Submission(this, new Caller(id, cxid, SUPER_USER), next, System.nanoTime());
-    replica.submitNow(
-        target -> {
-          submittedTo = target;
-          target.submit(submission);
-        });
+    replica.submitNow(target -> {
+      submittedTo = target;
+      target.submit(submission);
+    });
   }
 
   @Override

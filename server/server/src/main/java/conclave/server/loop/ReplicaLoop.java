@@ -191,16 +191,14 @@ public final class ReplicaLoop {
   /** Starts the replica and the log thread. */
   public void start() {
     log.start();
-    loop.execute(
-        () ->
-            guarded(
-                () -> {
-                  diskWait.watchThisThread();
-                  cpu.watch();
-                  begin();
-                  replica.start();
-                  finish();
-                }));
+    loop.execute(() ->
+        guarded(() -> {
+          diskWait.watchThisThread();
+          cpu.watch();
+          begin();
+          replica.start();
+          finish();
+        }));
   }
 
   // --- any thread
@@ -255,11 +253,10 @@ public final class ReplicaLoop {
    */
   public CompletableFuture<Path> takeSnapshot() {
     CompletableFuture<Path> done = new CompletableFuture<>();
-    submitNow(
-        replica -> {
-          log.flush();
-          snapshots.begin(log, done);
-        });
+    submitNow(replica -> {
+      log.flush();
+      snapshots.begin(log, done);
+    });
     return done;
   }
 
@@ -270,15 +267,14 @@ public final class ReplicaLoop {
    */
   public CompletableFuture<Optional<String>> restore(StoredSnapshot made) {
     CompletableFuture<Optional<String>> done = new CompletableFuture<>();
-    submitNow(
-        replica -> {
-          String refusal = replica.restore(made);
-          if (refusal == null) {
-            restoring = done;
-          } else {
-            done.complete(Optional.of(refusal));
-          }
-        });
+    submitNow(replica -> {
+      String refusal = replica.restore(made);
+      if (refusal == null) {
+        restoring = done;
+      } else {
+        done.complete(Optional.of(refusal));
+      }
+    });
     return done;
   }
 
@@ -620,11 +616,10 @@ public final class ReplicaLoop {
 
     @Override
     public void proposalsDropped(long lastZxid) {
-      submitNow(
-          replica -> {
-            logEndsWith(lastZxid);
-            replica.proposalsDropped(lastZxid);
-          });
+      submitNow(replica -> {
+        logEndsWith(lastZxid);
+        replica.proposalsDropped(lastZxid);
+      });
     }
   }
 

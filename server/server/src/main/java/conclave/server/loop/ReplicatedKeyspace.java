@@ -116,15 +116,14 @@ public final class ReplicatedKeyspace implements KeyspaceService {
   @Override
   public CompletionStage<Optional<String>> moveLeader(long member) {
     CompletableFuture<Optional<String>> done = new CompletableFuture<>();
-    replica.submitNow(
-        target -> {
-          String refusal = target.handOver(member);
-          if (refusal == null) {
-            awaitLeader(target, member, ELECTION_MS, done);
-          } else {
-            done.complete(Optional.of(refusal));
-          }
-        });
+    replica.submitNow(target -> {
+      String refusal = target.handOver(member);
+      if (refusal == null) {
+        awaitLeader(target, member, ELECTION_MS, done);
+      } else {
+        done.complete(Optional.of(refusal));
+      }
+    });
     return done;
   }
 

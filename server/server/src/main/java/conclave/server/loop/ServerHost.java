@@ -124,55 +124,51 @@ final class ServerHost implements Host {
 
   @Override
   public void truncate(long zxid) {
-    replaceState(
-        () -> {
-          StateMachine recovered;
-          try {
-            recovered = storage.truncate(zxid, parts.stateConfig(), parts.notices()).state();
-          } catch (DamagedException e) {
-            reload("Can't truncate to 0x" + Long.toHexString(zxid), e);
-            return;
-          }
-          listener.stateReplaced(recovered, null);
-        });
+    replaceState(() -> {
+      StateMachine recovered;
+      try {
+        recovered = storage.truncate(zxid, parts.stateConfig(), parts.notices()).state();
+      } catch (DamagedException e) {
+        reload("Can't truncate to 0x" + Long.toHexString(zxid), e);
+        return;
+      }
+      listener.stateReplaced(recovered, null);
+    });
   }
 
   @Override
   public void dropProposals(long lastZxid) {
     appendedZxid = 0;
     log.flush();
-    log.execute(
-        () -> {
-          storage.dropAfter(lastZxid);
-          listener.proposalsDropped(lastZxid);
-        });
+    log.execute(() -> {
+      storage.dropAfter(lastZxid);
+      listener.proposalsDropped(lastZxid);
+    });
   }
 
   @Override
   public void install(StoredSnapshot snapshot) {
-    replaceState(
-        () -> {
-          StateMachine loaded;
-          try (snapshot) {
-            loaded = snapshot.load();
-          } catch (DamagedException e) {
-            reload("Can't load the new snapshot", e);
-            return;
-          }
-          storage.install(loaded);
-          listener.stateReplaced(loaded, null);
-        });
+    replaceState(() -> {
+      StateMachine loaded;
+      try (snapshot) {
+        loaded = snapshot.load();
+      } catch (DamagedException e) {
+        reload("Can't load the new snapshot", e);
+        return;
+      }
+      storage.install(loaded);
+      listener.stateReplaced(loaded, null);
+    });
   }
 
   /** Runs a step on the log thread, when the log is durable and the old state is unused. */
   private void replaceState(Runnable step) {
     parts.snapshots().abandon();
     log.flush();
-    log.execute(
-        () -> {
-          parts.snapshots().awaitAbandoned();
-          step.run();
-        });
+    log.execute(() -> {
+      parts.snapshots().awaitAbandoned();
+      step.run();
+    });
   }
 
   private void reload(String what, DamagedException why) {
@@ -191,18 +187,17 @@ final class ServerHost implements Host {
   @Override
   public void keepFiles(long afterZxid, String why) {
     log.flush();
-    log.execute(
-        () -> {
-          List<Path> places = storage.keepFiles(afterZxid);
-          if (!places.isEmpty()) {
-            LOG.warn(
-                "Other data may replace this server's transactions{}. {} Their files are kept"
-                    + " in {}; delete that when you don't need it.",
-                afterZxid == 0 ? "" : " after " + Zxid.hex(afterZxid),
-                why,
-                places.stream().map(Path::toString).collect(Collectors.joining(" and ")));
-          }
-        });
+    log.execute(() -> {
+      List<Path> places = storage.keepFiles(afterZxid);
+      if (!places.isEmpty()) {
+        LOG.warn(
+            "Other data may replace this server's transactions{}. {} Their files are kept"
+                + " in {}; delete that when you don't need it.",
+            afterZxid == 0 ? "" : " after " + Zxid.hex(afterZxid),
+            why,
+            places.stream().map(Path::toString).collect(Collectors.joining(" and ")));
+      }
+    });
   }
 
   @Override
@@ -232,15 +227,13 @@ final class ServerHost implements Host {
   @Override
   public void writeAnnouncements(byte[] table) {
 
-    log.execute(
-        () -> {
-          try {
-            storage.memberFiles().announcements().write(table);
-          } catch (IOException e) {
-            LOG.warn(
-                "Can't store the members' features: {}. Check the disk of dataDir.", e.toString());
-          }
-        });
+    log.execute(() -> {
+      try {
+        storage.memberFiles().announcements().write(table);
+      } catch (IOException e) {
+        LOG.warn("Can't store the members' features: {}. Check the disk of dataDir.", e.toString());
+      }
+    });
   }
 
   @Override
@@ -250,16 +243,15 @@ final class ServerHost implements Host {
 
   @Override
   public void writeLaterLists(byte @Nullable [] claims) {
-    log.execute(
-        () -> {
-          try {
-            storage.memberFiles().writeLaterLists(claims);
-          } catch (IOException e) {
-            LOG.warn(
-                "Can't store the reports of later members: {}. Check the disk of dataDir.",
-                e.toString());
-          }
-        });
+    log.execute(() -> {
+      try {
+        storage.memberFiles().writeLaterLists(claims);
+      } catch (IOException e) {
+        LOG.warn(
+            "Can't store the reports of later members: {}. Check the disk of dataDir.",
+            e.toString());
+      }
+    });
   }
 
   @Override

@@ -99,12 +99,11 @@ public final class SharedTree {
 
   /** Replaces the state and moves the watches to the new one. Replica only. */
   void replace(StateMachine made) {
-    exclusively(
-        () -> {
-          watches.forEach(state::detach);
-          watches.forEach(made::attach);
-          state = made;
-        });
+    exclusively(() -> {
+      watches.forEach(state::detach);
+      watches.forEach(made::attach);
+      state = made;
+    });
   }
 
   /**
@@ -113,23 +112,21 @@ public final class SharedTree {
    */
   @Nullable SnapshotImage beginImage() {
     SnapshotImage[] image = new SnapshotImage[1];
-    exclusively(
-        () -> {
-          if (!imageOpen && !state.isReleased()) {
-            imageOpen = true;
-            image[0] = state.beginSnapshot();
-          }
-        });
+    exclusively(() -> {
+      if (!imageOpen && !state.isReleased()) {
+        imageOpen = true;
+        image[0] = state.beginSnapshot();
+      }
+    });
     return image[0];
   }
 
   /** Ends the image, also if it wasn't read completely; any thread. */
   void endImage(SnapshotImage image) {
-    exclusively(
-        () -> {
-          image.close();
-          imageOpen = false;
-        });
+    exclusively(() -> {
+      image.close();
+      imageOpen = false;
+    });
   }
 
   /** For the replica's thread, which changes the state only in {@link #exclusively}. */

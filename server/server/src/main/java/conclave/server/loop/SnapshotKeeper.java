@@ -259,11 +259,10 @@ public final class SnapshotKeeper {
    */
   public void checkSpace() {
     if (isSpaceCheckQueued.compareAndSet(false, true)) {
-      betweenSnapshots(
-          () -> {
-            isSpaceCheckQueued.set(false);
-            adaptToFreeSpace();
-          });
+      betweenSnapshots(() -> {
+        isSpaceCheckQueued.set(false);
+        adaptToFreeSpace();
+      });
     }
   }
 

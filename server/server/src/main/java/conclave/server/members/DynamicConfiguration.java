@@ -262,10 +262,9 @@ public final class DynamicConfiguration implements MembershipFiles {
     return new EnsembleServer(
         member.serverId(),
         member.addresses().stream()
-            .map(
-                at ->
-                    new ServerConfig.QuorumAddress(
-                        at.host(), at.quorumPort(), at.electionPort(), at.scheme()))
+            .map(at ->
+                new ServerConfig.QuorumAddress(
+                    at.host(), at.quorumPort(), at.electionPort(), at.scheme()))
             .toList(),
         member.observer(),
         client == null ? null : new Listener(client.host(), client.port()));

@@ -94,19 +94,18 @@ public final class HostResolver implements AutoCloseable {
     connection.attr(HOST).set(host);
     lookUp
         .fresh()
-        .thenAccept(
-            found -> {
-              if (found.isPresent()) {
-                closeIfMoved(connection, found.get());
-              } else if (connection.isOpen()) {
-                connection
-                    .eventLoop()
-                    .schedule(
-                        () -> confirm(connection, host, addresses(host)),
-                        CONFIRM_INTERVAL_MS,
-                        TimeUnit.MILLISECONDS);
-              }
-            });
+        .thenAccept(found -> {
+          if (found.isPresent()) {
+            closeIfMoved(connection, found.get());
+          } else if (connection.isOpen()) {
+            connection
+                .eventLoop()
+                .schedule(
+                    () -> confirm(connection, host, addresses(host)),
+                    CONFIRM_INTERVAL_MS,
+                    TimeUnit.MILLISECONDS);
+          }
+        });
   }
 
   /** Looks up the host of a connection once more, if {@link #confirm} was called for it. */

@@ -87,14 +87,13 @@ final class LookUps<T> {
     answer
         .copy()
         .orTimeout(SLOW_MS, MILLISECONDS)
-        .whenComplete(
-            (found, late) -> {
-              if (late != null) {
-                troubled(name, "has no answer after " + SLOW_MS + " ms");
-              } else if (found.isPresent()) {
-                recovered(name);
-              }
-            });
+        .whenComplete((found, late) -> {
+          if (late != null) {
+            troubled(name, "has no answer after " + SLOW_MS + " ms");
+          } else if (found.isPresent()) {
+            recovered(name);
+          }
+        });
     return lookUp;
   }
 

@@ -282,22 +282,21 @@ final class Connector {
         channel.pipeline().addLast(new Handshaking());
         handshakes++;
         outcome.handshakeBegun(channel);
-        secured.addListener(
-            result -> {
-              handshakes--;
-              if (secured.isSuccess() && !done) {
-                channel.pipeline().remove(Handshaking.class);
-                taken(channel);
-              } else {
-                channel.close();
-                if (candidate.mode() == Mode.TLS_FIRST) {
-                  untried.add(
-                      new Candidate(
-                          candidate.address(), candidate.host(), candidate.lookUp(), Mode.PLAIN));
-                }
-                refused(channel, secured.cause());
-              }
-            });
+        secured.addListener(result -> {
+          handshakes--;
+          if (secured.isSuccess() && !done) {
+            channel.pipeline().remove(Handshaking.class);
+            taken(channel);
+          } else {
+            channel.close();
+            if (candidate.mode() == Mode.TLS_FIRST) {
+              untried.add(
+                  new Candidate(
+                      candidate.address(), candidate.host(), candidate.lookUp(), Mode.PLAIN));
+            }
+            refused(channel, secured.cause());
+          }
+        });
       }
     }
   }

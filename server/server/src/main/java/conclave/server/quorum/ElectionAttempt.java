@@ -102,12 +102,11 @@ final class ElectionAttempt implements ElectionSockets.Attempt, Connector.Outcom
       PeerTransport.afterUnlessClosed(channel, QuorumTls.HANDSHAKE_LIMIT_MS, channel::close);
       channel
           .closeFuture()
-          .addListener(
-              closed -> {
-                if (!isCancelled) {
-                  outcome.requested((int) (context.nowMs() - beganMs));
-                }
-              });
+          .addListener(closed -> {
+            if (!isCancelled) {
+              outcome.requested((int) (context.nowMs() - beganMs));
+            }
+          });
     } else {
       channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
       outcome.requested(0);

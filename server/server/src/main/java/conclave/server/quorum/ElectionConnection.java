@@ -149,11 +149,10 @@ final class ElectionConnection extends ByteToMessageDecoder implements ElectionC
       writing = true;
       channel
           .writeAndFlush(Unpooled.wrappedBuffer(frame))
-          .addListener(
-              written -> {
-                writing = false;
-                write();
-              });
+          .addListener(written -> {
+            writing = false;
+            write();
+          });
     }
   }
 

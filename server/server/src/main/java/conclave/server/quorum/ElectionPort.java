@@ -62,11 +62,9 @@ final class ElectionPort implements ElectionSockets {
     SortedMap<Long, ElectionPeers.Listed> all = new TreeMap<>();
     settings
         .members()
-        .forEach(
-            (sid, server) ->
-                all.put(
-                    sid,
-                    new ElectionPeers.Listed(settings.electionAddresses(sid), server.observer())));
+        .forEach((sid, server) ->
+            all.put(
+                sid, new ElectionPeers.Listed(settings.electionAddresses(sid), server.observer())));
     return all;
   }
 

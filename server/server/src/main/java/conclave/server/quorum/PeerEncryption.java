@@ -102,9 +102,8 @@ final class PeerEncryption {
     }
     boolean isExempt =
         PlainMembers.among(now.members().values()).stream()
-            .anyMatch(
-                server ->
-                    peers.location(server.id()).isConfiguredAt(PeerTransport.addressOf(channel)));
+            .anyMatch(server ->
+                peers.location(server.id()).isConfiguredAt(PeerTransport.addressOf(channel)));
     if (isExempt) {
       exempted.add(channel);
       channel.closeFuture().addListener(closed -> exempted.remove(channel));
@@ -119,10 +118,9 @@ final class PeerEncryption {
     }
     return member != null
         && member.tlsListeners().stream()
-            .anyMatch(
-                at ->
-                    at.port() == port.port()
-                        && (now.sockets().listenOnAllIps() || port.host().equals(at.host())));
+            .anyMatch(at ->
+                at.port() == port.port()
+                    && (now.sockets().listenOnAllIps() || port.host().equals(at.host())));
   }
 
   /** Warns if a port that requires TLS admits some hosts without it. */

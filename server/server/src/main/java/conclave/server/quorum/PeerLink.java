@@ -306,16 +306,15 @@ final class PeerLink extends ChannelInboundHandlerAdapter implements LearnerAdmi
     }
     List<QuorumPacket> packets = received;
     received = new ArrayList<>();
-    context.report(
-        listener -> {
-          for (QuorumPacket packet : packets) {
-            if (ours) {
-              listener.leaderPacket(id, packet);
-            } else {
-              listener.learnerPacket(id, packet);
-            }
-          }
-        });
+    context.report(listener -> {
+      for (QuorumPacket packet : packets) {
+        if (ours) {
+          listener.leaderPacket(id, packet);
+        } else {
+          listener.learnerPacket(id, packet);
+        }
+      }
+    });
   }
 
   // --- output

@@ -89,18 +89,17 @@ final class PortBinding {
     }
     AtomicInteger left = new AtomicInteger(addresses.size());
     for (PortBinding each : addresses) {
-      each.bound.whenComplete(
-          (address, failure) -> {
-            if (failure == null) {
-              one.complete(null);
-            } else if (left.decrementAndGet() == 0) {
-              one.completeExceptionally(failure);
-            } else {
-              LOG.warn(
-                  "{}. Other servers can use the other addresses of this server.",
-                  failure.getMessage());
-            }
-          });
+      each.bound.whenComplete((address, failure) -> {
+        if (failure == null) {
+          one.complete(null);
+        } else if (left.decrementAndGet() == 0) {
+          one.completeExceptionally(failure);
+        } else {
+          LOG.warn(
+              "{}. Other servers can use the other addresses of this server.",
+              failure.getMessage());
+        }
+      });
     }
     return one;
   }

@@ -148,14 +148,13 @@ public final class QuorumDialer implements AutoCloseable {
   }
 
   private static void after(Future<?> step, CompletableFuture<Link> ready, Runnable next) {
-    step.addListener(
-        done -> {
-          if (done.isSuccess()) {
-            next.run();
-          } else {
-            ready.completeExceptionally(done.cause());
-          }
-        });
+    step.addListener(done -> {
+      if (done.isSuccess()) {
+        next.run();
+      } else {
+        ready.completeExceptionally(done.cause());
+      }
+    });
   }
 
   private void authenticate(Channel channel, String host, CompletableFuture<Link> ready) {

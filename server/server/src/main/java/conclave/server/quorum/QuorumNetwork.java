@@ -167,19 +167,17 @@ public final class QuorumNetwork implements Peers {
     return addresses.stream()
         .map(address -> everywhere ? new HostPort("", address.port()) : address)
         .distinct()
-        .map(
-            address ->
-                new PortBinding(
-                    context, acceptor(address, accepted), address, everywhere, tries, origin))
+        .map(address ->
+            new PortBinding(
+                context, acceptor(address, accepted), address, everywhere, tries, origin))
         .collect(Collectors.toCollection(ArrayList::new));
   }
 
   private ServerBootstrap acceptor(HostPort port, Consumer<Channel> accepted) {
-    return context.acceptor(
-        channel -> {
-          context.secure(channel, context.encryption().admitPlain(channel, port, election.peers()));
-          accepted.accept(channel);
-        });
+    return context.acceptor(channel -> {
+      context.secure(channel, context.encryption().admitPlain(channel, port, election.peers()));
+      accepted.accept(channel);
+    });
   }
 
   /**
@@ -298,12 +296,11 @@ public final class QuorumNetwork implements Peers {
       }
     }
     return CompletableFuture.allOf(probes.values().toArray(CompletableFuture<?>[]::new))
-        .thenApply(
-            all ->
-                probes.entrySet().stream()
-                    .filter(each -> each.getValue().join())
-                    .map(Map.Entry::getKey)
-                    .toList());
+        .thenApply(all ->
+            probes.entrySet().stream()
+                .filter(each -> each.getValue().join())
+                .map(Map.Entry::getKey)
+                .toList());
   }
 
   // --- for the replica
@@ -449,17 +446,16 @@ public final class QuorumNetwork implements Peers {
   public void stop() {
     context
         .loop()
-        .submit(
-            () -> {
-              electionListeners.forEach(PortBinding::close);
-              quorumListeners.forEach(PortBinding::close);
-              hostObservers(false);
-              election.close();
-              quorum.close();
-              if (shared != null) {
-                shared.close();
-              }
-            })
+        .submit(() -> {
+          electionListeners.forEach(PortBinding::close);
+          quorumListeners.forEach(PortBinding::close);
+          hostObservers(false);
+          election.close();
+          quorum.close();
+          if (shared != null) {
+            shared.close();
+          }
+        })
         .awaitUninterruptibly(1, TimeUnit.SECONDS);
     context.hosts().close();
     context.security().close();

@@ -52,19 +52,18 @@ final class SaslClientHandler extends ByteToMessageDecoder {
     busy = true;
     context.channel().config().setAutoRead(false);
     try {
-      steps.execute(
-          () -> {
-            byte[] answer = null;
-            String failure = null;
-            try {
-              answer = step.take();
-            } catch (SaslException | RuntimeException e) {
-              failure = "SASL: " + e.getMessage();
-            }
-            byte[] token = answer;
-            String why = failure;
-            context.channel().eventLoop().execute(() -> taken(context, token, why, last));
-          });
+      steps.execute(() -> {
+        byte[] answer = null;
+        String failure = null;
+        try {
+          answer = step.take();
+        } catch (SaslException | RuntimeException e) {
+          failure = "SASL: " + e.getMessage();
+        }
+        byte[] token = answer;
+        String why = failure;
+        context.channel().eventLoop().execute(() -> taken(context, token, why, last));
+      });
     } catch (RejectedExecutionException e) {
       end("SASL: too many pending exchanges");
     }

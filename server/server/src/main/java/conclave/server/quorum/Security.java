@@ -123,14 +123,13 @@ final class Security implements AutoCloseable {
     if (tls == null) {
       // Without a detector, TLS would look like the greeting of an unknown server.
       first =
-          new TlsDetector(
-              (context, in) -> {
-                in.skipBytes(in.readableBytes());
-                if (channel.isOpen()) {
-                  tlsRefused.run();
-                  channel.close();
-                }
-              });
+          new TlsDetector((context, in) -> {
+            in.skipBytes(in.readableBytes());
+            if (channel.isOpen()) {
+              tlsRefused.run();
+              channel.close();
+            }
+          });
     } else {
       InetSocketAddress remote = (InetSocketAddress) channel.remoteAddress();
       first = mayBePlain ? tls.newDetector(remote) : tls.newAcceptor(channel.alloc(), remote);

@@ -23,11 +23,10 @@ final class SourceAddress {
       own =
           settings.electionAddresses(settings.sid()).stream()
               .map(HostPort::host)
-              .filter(
-                  host ->
-                      host.startsWith("127.")
-                          && !host.equals("127.0.0.1")
-                          && NetUtil.isValidIpV4Address(host))
+              .filter(host ->
+                  host.startsWith("127.")
+                      && !host.equals("127.0.0.1")
+                      && NetUtil.isValidIpV4Address(host))
               .findFirst()
               .map(host -> new InetSocketAddress(host, 0))
               .orElse(null);

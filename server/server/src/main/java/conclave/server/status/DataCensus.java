@@ -52,12 +52,11 @@ final class DataCensus {
           (path, all) -> new Size(path, all.count() - size.count(), all.bytes() - size.bytes()));
     }
     // The tree changes during a survey, so a part can exceed its whole.
-    own.forEach(
-        (prefix, size) ->
-            rows.put(
-                stored(api, "data", prefix + Names.MORE),
-                Amount.exactly(
-                    (double) Math.max(0, size.count()), (double) Math.max(0, size.bytes()))));
+    own.forEach((prefix, size) ->
+        rows.put(
+            stored(api, "data", prefix + Names.MORE),
+            Amount.exactly(
+                (double) Math.max(0, size.count()), (double) Math.max(0, size.bytes()))));
   }
 
   private static String prefixOf(Api api, Size size) {

@@ -69,37 +69,25 @@ record NearLimits(ServerView view, SharedTree tree, IoLoops loops) {
     for (ConnectionCount port : view.admission().ports()) {
       check(Api.ZNODES, "maxCnxns", limits.maxCnxns(), port.connections(), "connections");
       port.fullestAddress()
-          .ifPresent(
-              most ->
-                  check(
-                      Api.ZNODES,
-                      "maxClientCnxns",
-                      limits.maxClientCnxns(),
-                      most.getValue(),
-                      "connections from " + ((InetAddress) most.getKey()).getHostAddress()));
+          .ifPresent(most ->
+              check(
+                  Api.ZNODES,
+                  "maxClientCnxns",
+                  limits.maxClientCnxns(),
+                  most.getValue(),
+                  "connections from " + ((InetAddress) most.getKey()).getHostAddress()));
     }
     Map<String, QuotaUse> quotas =
         view.quotaCount() > MAX_QUOTAS ? Map.of() : tree.look(StateMachine::quotasByPath);
     quotas.entrySet().stream()
         .sorted(Comparator.comparingDouble(each -> -usedShare(each.getValue())))
         .limit(LISTED_QUOTAS)
-        .forEach(
-            each -> {
-              String path = each.getKey();
-              QuotaUse use = each.getValue();
-              check(
-                  Api.ZNODES,
-                  "the quota count",
-                  use.countLimit(),
-                  use.count(),
-                  "znodes in " + path);
-              check(
-                  Api.ZNODES,
-                  "the quota bytes",
-                  use.bytesLimit(),
-                  use.bytes(),
-                  "znodes in " + path);
-            });
+        .forEach(each -> {
+          String path = each.getKey();
+          QuotaUse use = each.getValue();
+          check(Api.ZNODES, "the quota count", use.countLimit(), use.count(), "znodes in " + path);
+          check(Api.ZNODES, "the quota bytes", use.bytesLimit(), use.bytes(), "znodes in " + path);
+        });
     for (Size size : znodes) {
       if (size.count() > FEW_CHILDREN) {
         // Java clients refuse a longer reply.
@@ -120,17 +108,14 @@ record NearLimits(ServerView view, SharedTree tree, IoLoops loops) {
   }
 
   private long listBytes(String path) {
-    return tree.look(
-        state -> {
-          int children = state.childCount(path);
-          Subtrees below =
-              children > FEW_CHILDREN && children <= MAX_COPIED_CHILDREN
-                  ? state.subtrees(path)
-                  : null;
-          return Math.round(
-              children
-                  * (Integer.BYTES + (below == null ? SHORT_NAME_LENGTH : below.meanNameLength())));
-        });
+    return tree.look(state -> {
+      int children = state.childCount(path);
+      Subtrees below =
+          children > FEW_CHILDREN && children <= MAX_COPIED_CHILDREN ? state.subtrees(path) : null;
+      return Math.round(
+          children
+              * (Integer.BYTES + (below == null ? SHORT_NAME_LENGTH : below.meanNameLength())));
+    });
   }
 
   /** Names the smallest part that has more than half of the bytes. */

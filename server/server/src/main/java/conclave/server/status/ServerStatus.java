@@ -592,12 +592,11 @@ public final class ServerStatus implements ServerView {
 
   @Override
   public int watchCount() {
-    return tree.look(
-        state ->
-            loops.watchTables().stream()
-                .map(WatchTable::counts)
-                .mapToInt(counts -> counts.dataWatches() + counts.childWatches())
-                .sum());
+    return tree.look(state ->
+        loops.watchTables().stream()
+            .map(WatchTable::counts)
+            .mapToInt(counts -> counts.dataWatches() + counts.childWatches())
+            .sum());
   }
 
   @Override
@@ -656,11 +655,10 @@ public final class ServerStatus implements ServerView {
 
   /** Known sessions that are replicated, or those that are local. */
   private List<SessionExpiry.Handle> known(boolean inTree) {
-    return tree.look(
-        state ->
-            replica.sessions().stream()
-                .filter(session -> inTree == (state.sessionTimeoutMs(session.sessionId()) != null))
-                .toList());
+    return tree.look(state ->
+        replica.sessions().stream()
+            .filter(session -> inTree == (state.sessionTimeoutMs(session.sessionId()) != null))
+            .toList());
   }
 
   private List<SessionView> views(Collection<SessionExpiry.Handle> sessions) {

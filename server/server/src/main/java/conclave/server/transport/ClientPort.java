@@ -261,15 +261,14 @@ public final class ClientPort implements AutoCloseable {
   @Override
   public void close() {
     Queue<ChannelFuture> closing = new ConcurrentLinkedQueue<>();
-    onEveryLoop(
-        loop -> {
-          do {
-            loop.beginTurn();
-            loop.processDeliveries();
-          } while (loop.hasReady());
-          loop.connections().forEach(connection -> closing.add(connection.closeWithReplies()));
-          loop.flushOutput();
-        });
+    onEveryLoop(loop -> {
+      do {
+        loop.beginTurn();
+        loop.processDeliveries();
+      } while (loop.hasReady());
+      loop.connections().forEach(connection -> closing.add(connection.closeWithReplies()));
+      loop.flushOutput();
+    });
     long deadlineNanos = parts.clock().nanos() + CLOSE_TIMEOUT_NANOS;
     for (ChannelFuture closed : closing) {
       closed.awaitUninterruptibly(Math.max(0, deadlineNanos - parts.clock().nanos()), NANOSECONDS);

@@ -96,12 +96,11 @@ public final class ClientRelease implements AutoCloseable {
   public List<Counted> count(Set<ClientTie> despite) {
     List<Counted> all = new ArrayList<>();
     host.clients()
-        .forEach(
-            (loop, clients) ->
-                all.addAll(
-                    CompletableFuture.supplyAsync(() -> count(loop, clients, despite), loop)
-                        .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
-                        .join()));
+        .forEach((loop, clients) ->
+            all.addAll(
+                CompletableFuture.supplyAsync(() -> count(loop, clients, despite), loop)
+                    .orTimeout(ANSWER_SECONDS, TimeUnit.SECONDS)
+                    .join()));
     Collections.shuffle(all);
     return all;
   }

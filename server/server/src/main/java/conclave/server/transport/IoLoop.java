@@ -311,12 +311,11 @@ final class IoLoop extends SessionLoop {
 
   /** Runs a task that uses sessions, and continues those afterwards; any thread. */
   void execute(Runnable task) {
-    eventLoop.execute(
-        () -> {
-          updateTime();
-          task.run();
-          finishLater();
-        });
+    eventLoop.execute(() -> {
+      updateTime();
+      task.run();
+      finishLater();
+    });
   }
 
   /** This server has no leader: closes the connections of all sessions. */
@@ -344,11 +343,10 @@ final class IoLoop extends SessionLoop {
         && watches.bytes() * loopCount() >= server().loops().watchBytes()) {
       connections.stream()
           .max(Comparator.comparingLong(each -> watches.bytes(each.session())))
-          .ifPresent(
-              largest -> {
-                largest.reportClosing(admission().watchRefusal());
-                largest.close();
-              });
+          .ifPresent(largest -> {
+            largest.reportClosing(admission().watchRefusal());
+            largest.close();
+          });
     }
   }
 

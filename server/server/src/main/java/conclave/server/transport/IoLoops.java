@@ -176,10 +176,9 @@ public final class IoLoops implements Clients, AutoCloseable {
   public void closeWithdrawnLogins() {
     for (IoLoop loop : loops.values()) {
       loop.eventLoop()
-          .execute(
-              () ->
-                  List.copyOf(loop.connections())
-                      .forEach(ClientConnection::closeIfPasswordIsWithdrawn));
+          .execute(() ->
+              List.copyOf(loop.connections())
+                  .forEach(ClientConnection::closeIfPasswordIsWithdrawn));
     }
   }
 
@@ -198,12 +197,11 @@ public final class IoLoops implements Clients, AutoCloseable {
     group
         .next()
         .scheduleAtFixedRate(action, 0, period.toMillis(), TimeUnit.MILLISECONDS)
-        .addListener(
-            ended -> {
-              if (ended.cause() != null && !ended.isCancelled()) {
-                LOG.error("{} failed and is disabled until restart.", name, ended.cause());
-              }
-            });
+        .addListener(ended -> {
+          if (ended.cause() != null && !ended.isCancelled()) {
+            LOG.error("{} failed and is disabled until restart.", name, ended.cause());
+          }
+        });
   }
 
   /** Runs a short task on an event loop, once. */

@@ -59,12 +59,11 @@ class SizesTest {
             .filter(end -> end == key.length() || end > 1 && key.charAt(end - 1) == '/')
             .limit(depth)
             .mapToObj(end -> new Size(key.substring(0, end), 1, bytes))
-            .forEach(
-                one ->
-                    sums.merge(
-                        one.path(),
-                        one,
-                        (a, b) -> new Size(a.path(), a.count() + 1, a.bytes() + bytes)));
+            .forEach(one ->
+                sums.merge(
+                    one.path(),
+                    one,
+                    (a, b) -> new Size(a.path(), a.count() + 1, a.bytes() + bytes)));
       }
     }
     return Stream.concat(Stream.of(total), sums.values().stream().sorted(Size.LARGEST_FIRST))

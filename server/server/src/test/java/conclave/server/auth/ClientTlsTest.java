@@ -288,11 +288,10 @@ class ClientTlsTest {
                 .createSocket(InetAddress.getLoopbackAddress(), port);
     socket.setEnabledProtocols(new String[] {"TLSv1.2"});
     socket.startHandshake();
-    assertRefused(
-        () -> {
-          socket.startHandshake();
-          return ask(socket);
-        });
+    assertRefused(() -> {
+      socket.startHandshake();
+      return ask(socket);
+    });
   }
 
   @Test

@@ -57,12 +57,11 @@ class EnvironmentTest {
     assertThat(Settings.all())
         .filteredOn(each -> each.familyPrefix == null && each.source != Setting.Source.EXTERNAL)
         .hasSizeGreaterThan(200)
-        .allSatisfy(
-            setting -> {
-              assertThat(names.keyOf(setting.variable().substring("CONCLAVE_".length())))
-                  .isEqualTo(setting.name());
-              assertThat(Environment.isSetting(setting.variable())).isTrue();
-            });
+        .allSatisfy(setting -> {
+          assertThat(names.keyOf(setting.variable().substring("CONCLAVE_".length())))
+              .isEqualTo(setting.name());
+          assertThat(Environment.isSetting(setting.variable())).isTrue();
+        });
   }
 
   @Test

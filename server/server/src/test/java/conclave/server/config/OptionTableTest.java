@@ -1129,10 +1129,9 @@ class OptionTableTest {
     } else {
       assertThat(row.read().apply(config)).isEqualTo(row.expected());
       assertThat(config.warnings())
-          .allMatch(
-              warning ->
-                  warning.startsWith("not supported: ")
-                      || warning.contains("trustStore.location is missing"));
+          .allMatch(warning ->
+              warning.startsWith("not supported: ")
+                  || warning.contains("trustStore.location is missing"));
       assertThat(config.extraProperties()).isEmpty();
     }
   }

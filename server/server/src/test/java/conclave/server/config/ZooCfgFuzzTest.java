@@ -78,11 +78,8 @@ class ZooCfgFuzzTest {
             Arbitraries.integers().between(0, text.length()),
             noises,
             Arbitraries.of(0, 1, 2, text.length()))
-        .as(
-            (at, noise, removed) ->
-                text.substring(0, at)
-                    + noise
-                    + text.substring(Math.min(at + removed, text.length())));
+        .as((at, noise, removed) ->
+            text.substring(0, at) + noise + text.substring(Math.min(at + removed, text.length())));
   }
 
   @Provide

@@ -134,10 +134,9 @@ class ZooCfgTest {
 
     assertThat(ZooCfg.load(file, Map.of()).ports().client().host())
         .isEqualTo("no.such.host.invalid");
-    assertThatThrownBy(
-            () ->
-                ZooCfg.embeddedDefault(
-                    dir, 1, Map.of("zookeeper.admin.serverAddress", "no.such.host.invalid")))
+    assertThatThrownBy(() ->
+            ZooCfg.embeddedDefault(
+                dir, 1, Map.of("zookeeper.admin.serverAddress", "no.such.host.invalid")))
         .hasMessageContaining("-Dzookeeper.admin.serverAddress=no.such.host.invalid");
   }
 
@@ -185,11 +184,10 @@ class ZooCfgTest {
   void differingClientPortsAreRefused() throws Exception {
     Files.writeString(dir.resolve("myid"), "1");
 
-    assertThatThrownBy(
-            () ->
-                ZooCfg.parse(
-                    "dataDir=" + dir + "\nclientPort=2182\nserver.1=localhost:2888:3888;2181\n",
-                    Map.of()))
+    assertThatThrownBy(() ->
+            ZooCfg.parse(
+                "dataDir=" + dir + "\nclientPort=2182\nserver.1=localhost:2888:3888;2181\n",
+                Map.of()))
         .hasMessageContaining(
             "clientPort *:2182 differs from the client address 0.0.0.0:2181 of server.1");
   }
@@ -490,10 +488,9 @@ class ZooCfgTest {
         .contains(
             ":3: authProvider.1=com.example.Mine names a class that this server doesn't support");
     // The configured class would decide which certificates are accepted.
-    assertThatThrownBy(
-            () ->
-                ZooCfg.parse(
-                    MINIMAL + "secureClientPort=1\nauthProvider.x509=com.example.Mine\n", Map.of()))
+    assertThatThrownBy(() ->
+            ZooCfg.parse(
+                MINIMAL + "secureClientPort=1\nauthProvider.x509=com.example.Mine\n", Map.of()))
         .hasMessageContaining(":4: authProvider.x509=com.example.Mine is not allowed");
     assertThatThrownBy(
             () -> ZooCfg.parse(MINIMAL + "secureClientPort=1\nssl.authProvider=mine\n", Map.of()))

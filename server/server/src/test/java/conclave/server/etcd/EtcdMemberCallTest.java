@@ -17,10 +17,10 @@ class EtcdMemberCallTest {
   private static final MembershipText MEMBERS =
       MembershipText.parse(
           """
-      server.1=a:2888:3888;2181
-      server.2=b:2888:3888;b:2181
-      server.3=c:2888:3888:observer;10.0.0.3:2181
-      """);
+          server.1=a:2888:3888;2181
+          server.2=b:2888:3888;b:2181
+          server.3=c:2888:3888:observer;10.0.0.3:2181
+          """);
 
   /** The server's line, or why the change is refused. A former member had the id 4. */
   private static String plan(MemberChange change) {

@@ -17,10 +17,7 @@ class DiagnosticsTest {
             "-XX:OnError=curl -u sesame",
             "-Djavax.net.ssl.keyStorePassword=sesame",
             "-Dzookeeper.x=sesame")
-        .forEach(
-            flag ->
-                assertThat(Diagnostics.withoutSecret(flag))
-                    .endsWith("=***")
-                    .doesNotContain("sesame"));
+        .forEach(flag ->
+            assertThat(Diagnostics.withoutSecret(flag)).endsWith("=***").doesNotContain("sesame"));
   }
 }

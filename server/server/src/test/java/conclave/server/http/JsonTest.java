@@ -41,7 +41,8 @@ class JsonTest {
               "none" : { },
               "command" : "connections",
               "error" : null
-            }""");
+            }\
+            """);
   }
 
   @Test

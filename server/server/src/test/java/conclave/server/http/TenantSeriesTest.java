@@ -54,12 +54,11 @@ class TenantSeriesTest {
       }
       Map<String, Double> now = read("tenant_operations");
       assertThat(now).hasSize(TenantSeries.MOST + 1);
-      now.forEach(
-          (name, value) -> {
-            if (before.containsKey(name)) {
-              assertThat(value).as(name).isGreaterThanOrEqualTo(before.get(name));
-            }
-          });
+      now.forEach((name, value) -> {
+        if (before.containsKey(name)) {
+          assertThat(value).as(name).isGreaterThanOrEqualTo(before.get(name));
+        }
+      });
       before.clear();
       before.putAll(now);
     }

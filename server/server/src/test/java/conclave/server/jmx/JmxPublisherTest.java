@@ -252,11 +252,10 @@ final class JmxPublisherTest {
     await()
         .atMost(Duration.ofSeconds(60))
         .pollInterval(Duration.ofMillis(2))
-        .untilAsserted(
-            () ->
-                assertThat(server.queryNames(name("*"), null))
-                    .map(ObjectName::getKeyPropertyListString)
-                    .containsExactlyInAnyOrder(names));
+        .untilAsserted(() ->
+            assertThat(server.queryNames(name("*"), null))
+                .map(ObjectName::getKeyPropertyListString)
+                .containsExactlyInAnyOrder(names));
   }
 
   private Object read(String bean, String attribute) throws JMException {

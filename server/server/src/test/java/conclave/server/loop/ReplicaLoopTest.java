@@ -52,16 +52,15 @@ class ReplicaLoopTest {
     Awaitility.await().until(() -> tree.lastAppliedZxid() == 1);
     CountDownLatch hangs = new CountDownLatch(1);
     CountDownLatch works = new CountDownLatch(1);
-    disk.faults(
-        (operation, path, call) -> {
-          hangs.countDown();
-          try {
-            works.await();
-          } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
-          }
-          return Faults.Fault.NONE;
-        });
+    disk.faults((operation, path, call) -> {
+      hangs.countDown();
+      try {
+        works.await();
+      } catch (InterruptedException e) {
+        throw new IllegalStateException(e);
+      }
+      return Faults.Fault.NONE;
+    });
     write(2);
     hangs.await();
     write(3);

@@ -227,46 +227,38 @@ class QuorumSaslTest {
 
   @Test
   void unusableJaasConfigurationIsReported() {
-    assertThatThrownBy(
-            () ->
-                two.start(
-                    1, sasl(true, true, Map.of("quorum.auth.server.saslLoginContext", "Other"))))
+    assertThatThrownBy(() ->
+            two.start(1, sasl(true, true, Map.of("quorum.auth.server.saslLoginContext", "Other"))))
         .cause()
         .isInstanceOf(SaslSetupException.class)
         .hasMessageContaining("OtherModule");
     // The section has neither keys nor a password, and can't prompt for one.
     for (String side : List.of("server", "learner")) {
-      assertThatThrownBy(
-              () ->
-                  two.start(
-                      1,
-                      sasl(
-                          true,
-                          true,
-                          Map.of("quorum.auth." + side + ".saslLoginContext", "Kerberos"))))
+      assertThatThrownBy(() ->
+              two.start(
+                  1,
+                  sasl(
+                      true, true, Map.of("quorum.auth." + side + ".saslLoginContext", "Kerberos"))))
           .cause()
           .isInstanceOf(SaslSetupException.class)
           .hasMessageStartingWith("Kerberos login failed for JAAS section Kerberos: ");
     }
-    assertThatThrownBy(
-            () ->
-                two.start(
-                    1,
-                    sasl(
-                        true,
-                        true,
-                        Map.of(
-                            "quorum.auth.learner.saslLoginContext",
-                            "Kerberos",
-                            "quorum.auth.kerberos.servicePrincipal",
-                            "zkquorum"))))
+    assertThatThrownBy(() ->
+            two.start(
+                1,
+                sasl(
+                    true,
+                    true,
+                    Map.of(
+                        "quorum.auth.learner.saslLoginContext",
+                        "Kerberos",
+                        "quorum.auth.kerberos.servicePrincipal",
+                        "zkquorum"))))
         .cause()
         .isInstanceOf(SaslSetupException.class)
         .hasMessageContaining("zkquorum/_HOST");
-    assertThatThrownBy(
-            () ->
-                two.start(
-                    1, sasl(true, true, Map.of("quorum.auth.server.saslLoginContext", "None"))))
+    assertThatThrownBy(() ->
+            two.start(1, sasl(true, true, Map.of("quorum.auth.server.saslLoginContext", "None"))))
         .cause()
         .isInstanceOf(SaslSetupException.class)
         .hasMessageContaining("None");

@@ -50,12 +50,11 @@ final class TestNetwork {
   }
 
   private List<InetSocketAddress> bound(List<PortBinding> listeners) {
-    return loop.submit(
-            () ->
-                listeners.stream()
-                    .filter(each -> each.bound().isDone())
-                    .map(each -> each.bound().join())
-                    .toList())
+    return loop.submit(() ->
+            listeners.stream()
+                .filter(each -> each.bound().isDone())
+                .map(each -> each.bound().join())
+                .toList())
         .syncUninterruptibly()
         .getNow();
   }
@@ -89,11 +88,10 @@ final class TestNetwork {
   }
 
   void sendSnapshot(long link, SnapshotStreamWriter writer, Lock shared, Runnable done) {
-    loop.execute(
-        () -> {
-          snapshot.set(new OutgoingSnapshot(writer, shared, done));
-          network.sendSnapshot(link);
-        });
+    loop.execute(() -> {
+      snapshot.set(new OutgoingSnapshot(writer, shared, done));
+      network.sendSnapshot(link);
+    });
   }
 
   void flushLinks() {

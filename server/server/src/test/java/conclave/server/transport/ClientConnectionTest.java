@@ -67,12 +67,11 @@ class ClientConnectionTest {
   }
 
   private static ByteBuf request(int xid, OpCode op, Consumer<JuteWriter> body) {
-    return frame(
-        writer -> {
-          writer.writeInt(xid);
-          writer.writeInt(op.code());
-          body.accept(writer);
-        });
+    return frame(writer -> {
+      writer.writeInt(xid);
+      writer.writeInt(op.code());
+      body.accept(writer);
+    });
   }
 
   /** The frames that were sent since the last call. */
@@ -117,14 +116,13 @@ class ClientConnectionTest {
 
   private ClientConnection connectBriefly(ByteBuf handshake) throws Exception {
     ClientConnection closed =
-        server.run(
-            () -> {
-              EmbeddedChannel shortLived = new EmbeddedChannel();
-              ClientConnection made = server.connect(shortLived);
-              shortLived.writeInbound(handshake);
-              shortLived.close();
-              return made;
-            });
+        server.run(() -> {
+          EmbeddedChannel shortLived = new EmbeddedChannel();
+          ClientConnection made = server.connect(shortLived);
+          shortLived.writeInbound(handshake);
+          shortLived.close();
+          return made;
+        });
     Awaitility.await()
         .atMost(Duration.ofSeconds(50))
         .until(() -> server.tree().lastAppliedZxid() == 1 && server.loop().inFlight() == 0);
@@ -143,12 +141,11 @@ class ClientConnectionTest {
         .atMost(Duration.ofSeconds(50))
         .until(() -> server.tree().lastAppliedZxid() == 2);
     Submission late = new Submission(closed.session(), caller, new Request.Sync("/"), 0);
-    server.run(
-        () -> {
-          server.replica().submit(late);
-          server.replica().flush();
-          return null;
-        });
+    server.run(() -> {
+      server.replica().submit(late);
+      server.replica().flush();
+      return null;
+    });
     // The session doesn't know of this request, so its answer counts below 0.
     Awaitility.await().atMost(Duration.ofSeconds(50)).until(() -> server.loop().inFlight() == -1);
     return !late.isLost();
@@ -182,12 +179,10 @@ class ClientConnectionTest {
   void tlsWithoutEncryptionIsNamed(byte version) throws Exception {
     server = new OneLoop("", Map.of());
     try (LogLines log = new LogLines(ClientPort.class)) {
-      server.run(
-          () -> {
-            server.connect(channel);
-            return channel.writeInbound(
-                Unpooled.wrappedBuffer(new byte[] {0x16, 3, version, 1, 0x7c}));
-          });
+      server.run(() -> {
+        server.connect(channel);
+        return channel.writeInbound(Unpooled.wrappedBuffer(new byte[] {0x16, 3, version, 1, 0x7c}));
+      });
       assertThat(log.messages())
           .singleElement(InstanceOfAssertFactories.STRING)
           .contains("TLS on a port without it");
@@ -200,15 +195,14 @@ class ClientConnectionTest {
   void aClientWithTooManyRequestBytesInFlightIsNotRead(String limit) throws Exception {
     open(limit + "=100000\n", Map.of());
     List<Boolean> isRead =
-        server.run(
-            () -> {
-              List<Boolean> afterEach = new ArrayList<>();
-              for (int xid = 1; xid <= 2; xid++) {
-                channel.writeInbound(set(xid, 60_000));
-                afterEach.add(channel.config().isAutoRead());
-              }
-              return afterEach;
-            });
+        server.run(() -> {
+          List<Boolean> afterEach = new ArrayList<>();
+          for (int xid = 1; xid <= 2; xid++) {
+            channel.writeInbound(set(xid, 60_000));
+            afterEach.add(channel.config().isAutoRead());
+          }
+          return afterEach;
+        });
     assertThat(isRead).containsExactly(true, false);
     Awaitility.await()
         .atMost(Duration.ofSeconds(50))

@@ -38,12 +38,11 @@ final class ActorHost {
     ClientOptions options =
         ClientOptions.defaults().withSessionTimeoutMs(Integer.getInteger(SESSION_MS));
     ConclaveClient client = ConclaveClient.connect(servers, options).join();
-    client.onSession(
-        event -> {
-          if (event.state() == SessionState.CONNECTED) {
-            say(event.sessionId());
-          }
-        });
+    client.onSession(event -> {
+      if (event.state() == SessionState.CONNECTED) {
+        say(event.sessionId());
+      }
+    });
     say(client.sessionId());
     return client;
   }

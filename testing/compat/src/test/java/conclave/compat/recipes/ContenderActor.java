@@ -61,19 +61,18 @@ public final class ContenderActor {
     CountDownLatch ended = new CountDownLatch(contenders.size());
     for (Contender contender : contenders) {
       Thread thread =
-          new Thread(
-              () -> {
-                long last = System.nanoTime();
-                // At least once, even if the thread starts late.
-                do {
-                  contender.takeAndRelease();
-                  long now = System.nanoTime();
-                  longestGapNanos.accumulateAndGet(now - last, Math::max);
-                  last = now;
-                  done.incrementAndGet();
-                } while (last - began < forNanos);
-                ended.countDown();
-              });
+          new Thread(() -> {
+            long last = System.nanoTime();
+            // At least once, even if the thread starts late.
+            do {
+              contender.takeAndRelease();
+              long now = System.nanoTime();
+              longestGapNanos.accumulateAndGet(now - last, Math::max);
+              last = now;
+              done.incrementAndGet();
+            } while (last - began < forNanos);
+            ended.countDown();
+          });
       thread.start();
     }
     ended.await();

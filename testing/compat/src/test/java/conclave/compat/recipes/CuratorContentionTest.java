@@ -82,13 +82,12 @@ class CuratorContentionTest extends FaultTest {
     List<Future<?>> running = new ArrayList<>();
     for (Callable<Void> task : tasks) {
       running.add(
-          threads.submit(
-              () -> {
-                for (int i = 0; i < ROUNDS; i++) {
-                  task.call();
-                }
-                return null;
-              }));
+          threads.submit(() -> {
+            for (int i = 0; i < ROUNDS; i++) {
+              task.call();
+            }
+            return null;
+          }));
     }
     for (Future<?> one : running) {
       one.get(WAIT_SECONDS, TimeUnit.SECONDS);
@@ -250,11 +249,10 @@ class CuratorContentionTest extends FaultTest {
                 conclave,
                 path,
                 "ours",
-                LeaderSelector.onThread(
-                    term -> {
-                      visit();
-                      ourTurns.countDown();
-                    })));
+                LeaderSelector.onThread(term -> {
+                  visit();
+                  ourTurns.countDown();
+                })));
     ours.start();
     assertThat(theirTurns.await(WAIT_SECONDS, TimeUnit.SECONDS)).isTrue();
     assertThat(ourTurns.await(WAIT_SECONDS, TimeUnit.SECONDS)).isTrue();
@@ -273,11 +271,10 @@ class CuratorContentionTest extends FaultTest {
     soon(waiting);
     soon(ours.raise());
     Future<?> theyWait =
-        threads.submit(
-            () -> {
-              theirs.waitOnBarrier();
-              return null;
-            });
+        threads.submit(() -> {
+          theirs.waitOnBarrier();
+          return null;
+        });
     awaitWatches(1);
     assertThat(theyWait.isDone()).isFalse();
     soon(ours.remove());
@@ -293,14 +290,13 @@ class CuratorContentionTest extends FaultTest {
       for (int i = 0; i < 2; i++) {
         DistributedDoubleBarrier member = new DistributedDoubleBarrier(curator, path, 3);
         theirs.add(
-            threads.submit(
-                () -> {
-                  member.enter();
-                  entered.countDown();
-                  mayLeave.await();
-                  member.leave();
-                  return null;
-                }));
+            threads.submit(() -> {
+              member.enter();
+              entered.countDown();
+              mayLeave.await();
+              member.leave();
+              return null;
+            }));
       }
       awaitChildren(path, 2);
       assertThat(entered.getCount()).isEqualTo(2);

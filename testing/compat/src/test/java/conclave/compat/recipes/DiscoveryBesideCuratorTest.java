@@ -174,13 +174,12 @@ class DiscoveryBesideCuratorTest extends FaultTest {
     if (type == ServiceType.DYNAMIC_SEQUENTIAL) {
       // Curator looks for the znode without its sequence number, so it remains until the session
       // ends.
-      until(
-          () -> {
-            for (String left : children(path + "/orders")) {
-              direct.delete(path + "/orders/" + left, ConclaveClient.ANY_VERSION);
-            }
-            return consumer.instances().isEmpty();
-          });
+      until(() -> {
+        for (String left : children(path + "/orders")) {
+          direct.delete(path + "/orders/" + left, ConclaveClient.ANY_VERSION);
+        }
+        return consumer.instances().isEmpty();
+      });
     } else {
       theirs.unregisterService(instance);
     }

@@ -318,10 +318,8 @@ public abstract class FaultTest {
   protected void awaitWatchedBelow(String of, int count) {
     Awaitility.await()
         .atMost(SOON)
-        .until(
-            () ->
-                server.word("wchp").lines().filter(line -> line.startsWith(of + "/")).count()
-                    == count);
+        .until(() ->
+            server.word("wchp").lines().filter(line -> line.startsWith(of + "/")).count() == count);
   }
 
   protected void awaitWatches(int count) {

@@ -51,13 +51,12 @@ public final class HolderActor {
     ConclaveClient client = ActorHost.connect(arguments[0]);
     Resource.Visitor visitor = new Resource.Visitor(Integer.parseInt(arguments[2]));
     HolderActor actor = new HolderActor(recipe(client, arguments[1], arguments[3]), visitor);
-    client.onSession(
-        event -> {
-          if (event.state() == SessionState.SUSPENDED) {
-            // A cautious holder stops using the resource when it may have lost the lock.
-            CompletableFuture.runAsync(actor::leave);
-          }
-        });
+    client.onSession(event -> {
+      if (event.state() == SessionState.SUSPENDED) {
+        // A cautious holder stops using the resource when it may have lost the lock.
+        CompletableFuture.runAsync(actor::leave);
+      }
+    });
     say("ready");
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in, UTF_8));
     for (String line = in.readLine(); line != null; line = in.readLine()) {

@@ -42,22 +42,21 @@ class QueueFaultTest extends FaultTest {
    */
   private CompletableFuture<List<String>> offerUntilBusy(
       ActorProcess consumer, String word, Function<byte[], CompletableFuture<Void>> offer) {
-    return CompletableFuture.supplyAsync(
-        () -> {
-          List<String> offered = new ArrayList<>();
-          do {
-            int more = offered.isEmpty() ? ITEMS : FEW;
-            List<String> next = items(offered.size(), offered.size() + more);
-            offered.addAll(next);
-            CompletableFuture.allOf(
-                    next.stream()
-                        .map(item -> offer.apply(item.getBytes(UTF_8)))
-                        .toArray(CompletableFuture<?>[]::new))
-                .join();
-            until(() -> isBusy(consumer, word) || children(path).size() < FEW);
-          } while (!isBusy(consumer, word));
-          return offered;
-        });
+    return CompletableFuture.supplyAsync(() -> {
+      List<String> offered = new ArrayList<>();
+      do {
+        int more = offered.isEmpty() ? ITEMS : FEW;
+        List<String> next = items(offered.size(), offered.size() + more);
+        offered.addAll(next);
+        CompletableFuture.allOf(
+                next.stream()
+                    .map(item -> offer.apply(item.getBytes(UTF_8)))
+                    .toArray(CompletableFuture<?>[]::new))
+            .join();
+        until(() -> isBusy(consumer, word) || children(path).size() < FEW);
+      } while (!isBusy(consumer, word));
+      return offered;
+    });
   }
 
   private static boolean isBusy(ActorProcess consumer, String word) {
@@ -123,10 +122,9 @@ class QueueFaultTest extends FaultTest {
 
   /** Waits until a consumer has printed the result of each item that it got. */
   private static void untilSettled(ActorProcess consumer) {
-    until(
-        () ->
-            linesOf("got", consumer).size()
-                == linesOf("removed", consumer).size() + linesOf("lost", consumer).size());
+    until(() ->
+        linesOf("got", consumer).size()
+            == linesOf("removed", consumer).size() + linesOf("lost", consumer).size());
   }
 
   @Test

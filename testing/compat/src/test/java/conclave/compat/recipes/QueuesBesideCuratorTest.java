@@ -134,17 +134,15 @@ class QueuesBesideCuratorTest extends FaultTest {
       theirs.offer(bytes("theirs " + i));
     }
     CompletableFuture<Void> taking =
-        CompletableFuture.runAsync(
-            () -> {
-              while (seen().size() < 2 * ITEMS) {
-                soonUnchecked(ours.poll(Duration.ofMillis(50)))
-                    .ifPresent(
-                        item -> {
-                          seenByUs.add(text(item));
-                          awaitBothHaveSome();
-                        });
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          while (seen().size() < 2 * ITEMS) {
+            soonUnchecked(ours.poll(Duration.ofMillis(50)))
+                .ifPresent(item -> {
+                  seenByUs.add(text(item));
+                  awaitBothHaveSome();
+                });
+          }
+        });
     while (seen().size() < 2 * ITEMS) {
       byte[] item = theirs.poll(50, TimeUnit.MILLISECONDS);
       if (item != null) {

@@ -65,12 +65,10 @@ class SharingFaultTest extends FaultTest {
 
     await()
         .atMost(SOON)
-        .until(
-            () ->
-                List.of("second", "third")
-                        .containsAll(
-                            soon(group.owners()).values().stream().map(o -> o.id()).toList())
-                    && soon(group.owners()).size() == 2);
+        .until(() ->
+            List.of("second", "third")
+                    .containsAll(soon(group.owners()).values().stream().map(o -> o.id()).toList())
+                && soon(group.owners()).size() == 2);
     second.kill();
     expire(second);
     third.await("assigned");

@@ -70,7 +70,8 @@ public final class EtcdCalls implements Target {
           lease/keepalive lease/timetolive cluster/member/add cluster/member/update auth/user/grant
           auth/role/add auth/role/grant auth/role/revoke conclave/import lock/lock lock/unlock
           election/campaign election/proclaim election/observe election/resign maintenance/hashkv
-          maintenance/alarm"""
+          maintenance/alarm\
+          """
               .split("\\s"));
 
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();

@@ -57,7 +57,8 @@ public final class MemberPackets implements Target {
       server.3=c:1:2:observer
       group.1=1:2
       weight.1=2
-      version=100000001""";
+      version=100000001\
+      """;
 
   @Override
   public List<byte[]> seeds() {

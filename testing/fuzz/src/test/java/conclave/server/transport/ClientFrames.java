@@ -68,12 +68,11 @@ public final class ClientFrames implements Target {
     out.writeBuffer(encode(new ConnectRequest(0, 0, 30_000, 0, new byte[16], false)::write));
     for (Request request : requests) {
       out.writeBuffer(
-          encode(
-              frame -> {
-                frame.writeInt(1);
-                frame.writeInt(request.op().code());
-                request.write(frame);
-              }));
+          encode(frame -> {
+            frame.writeInt(1);
+            frame.writeInt(request.op().code());
+            request.write(frame);
+          }));
     }
     return out.toByteArray();
   }

@@ -91,10 +91,9 @@ public final class DataFiles implements Target {
   private static byte[] stream(StateMachine state) {
     SnapshotStreamWriter writer = new SnapshotStreamWriter(state.beginSnapshot());
     byte[] bytes =
-        encode(
-            out -> {
-              while (writer.write(out, 1 << 16)) {}
-            });
+        encode(out -> {
+          while (writer.write(out, 1 << 16)) {}
+        });
     writer.close();
     return bytes;
   }

@@ -51,10 +51,9 @@ public record Activity(
         answers.stream().filter(each -> each.hasTable() || range.isOpen()).toList();
     List<SlowRequest> slow =
         answers.stream()
-            .flatMap(
-                answer ->
-                    answer.body().objects("slow_requests").stream()
-                        .map(item -> SlowRequest.of(answer, item)))
+            .flatMap(answer ->
+                answer.body().objects("slow_requests").stream()
+                    .map(item -> SlowRequest.of(answer, item)))
             .filter(each -> range.lists(each.timeMs(), each.timeMs()))
             .sorted(Comparator.comparingLong(SlowRequest::timeMs).reversed())
             .toList();
@@ -131,11 +130,10 @@ public record Activity(
         answers.stream()
             .flatMap(each -> each.body().texts("hidden").stream())
             .distinct()
-            .map(
-                api ->
-                    api.equals("keys")
-                        ? "Keys are left out: they need the super user, or an etcd user with the role root."
-                        : "Znodes are left out: they need an administrator.");
+            .map(api ->
+                api.equals("keys")
+                    ? "Keys are left out: they need the super user, or an etcd user with the role root."
+                    : "Znodes are left out: they need an administrator.");
     return Stream.concat(silent, hidden).toList();
   }
 

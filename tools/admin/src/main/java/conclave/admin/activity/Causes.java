@@ -121,11 +121,10 @@ final class Causes {
 
   private static boolean isRestored(Event deletion, List<Subtree> subtrees) {
     return subtrees.stream()
-        .anyMatch(
-            each ->
-                each.api() == deletion.api()
-                    && each.path().equals(deletion.path())
-                    && each.count() >= deletion.count());
+        .anyMatch(each ->
+            each.api() == deletion.api()
+                && each.path().equals(deletion.path())
+                && each.count() >= deletion.count());
   }
 
   /** Returns null for an event that is too small to matter. */
@@ -221,10 +220,9 @@ final class Causes {
         each -> each.waitsMs().forEach((cause, ms) -> waitsMs.merge(cause, ms, Long::sum)));
     boolean areMany =
         IntStream.rangeClosed(LEAST_SLOW, recent.size())
-            .anyMatch(
-                end ->
-                    recent.get(end - LEAST_SLOW).timeMs() - recent.get(end - 1).timeMs()
-                        < SLOW_WITHIN_MS);
+            .anyMatch(end ->
+                recent.get(end - LEAST_SLOW).timeMs() - recent.get(end - 1).timeMs()
+                    < SLOW_WITHIN_MS);
     if (!areMany || waitsMs.isEmpty()) {
       return;
     }

@@ -88,16 +88,13 @@ public record Ended(
     long endMs = last.answer().timeMs(last.item(), "time_ms");
     long timeoutMs = last.item().number("timeout_ms");
     return Event.in(last.answer()).stream()
-        .filter(
-            each ->
-                each.kind().matches("pause|election|no_leader")
-                    && each.longestMs() >= timeoutMs / 2)
+        .filter(each ->
+            each.kind().matches("pause|election|no_leader") && each.longestMs() >= timeoutMs / 2)
         .filter(each -> each.sinceMs() < endMs && each.timeMs() > endMs - timeoutMs)
         .max(Comparator.comparingLong(Event::longestMs))
-        .map(
-            each ->
-                (each.kind().equals("pause") ? "had paused for " : "had no leader for ")
-                    + Amounts.duration(each.longestMs()))
+        .map(each ->
+            (each.kind().equals("pause") ? "had paused for " : "had no leader for ")
+                + Amounts.duration(each.longestMs()))
         .orElse(null);
   }
 

@@ -51,11 +51,10 @@ public record Event(
     List<Event> events =
         answer.body().objects("events").stream().map(item -> of(answer, item)).toList();
     return events.stream()
-        .map(
-            each ->
-                each.election != null && each.followsPauseAmong(events)
-                    ? each.causedByPause(each.election)
-                    : each)
+        .map(each ->
+            each.election != null && each.followsPauseAmong(events)
+                ? each.causedByPause(each.election)
+                : each)
         .toList();
   }
 
@@ -63,11 +62,10 @@ public record Event(
   private boolean followsPauseAmong(List<Event> events) {
     return !isStart()
         && events.stream()
-            .anyMatch(
-                each ->
-                    each.kind.equals("pause")
-                        && each.longestMs >= LONG_PAUSE_MS
-                        && Math.abs(each.timeMs - sinceMs) < LONG_PAUSE_MS);
+            .anyMatch(each ->
+                each.kind.equals("pause")
+                    && each.longestMs >= LONG_PAUSE_MS
+                    && Math.abs(each.timeMs - sinceMs) < LONG_PAUSE_MS);
   }
 
   private Event causedByPause(ElectionText reported) {

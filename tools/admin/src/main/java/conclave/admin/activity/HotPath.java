@@ -86,12 +86,11 @@ public record HotPath(
     static List<Share> of(List<Flow> flows) {
       return flows.stream()
           .collect(
-              Collectors.groupingBy(
-                  each ->
-                      List.of(
-                          each.client().withoutConnection().name(),
-                          each.columns().operation(),
-                          each.columns().result())))
+              Collectors.groupingBy(each ->
+                  List.of(
+                      each.client().withoutConnection().name(),
+                      each.columns().operation(),
+                      each.columns().result())))
           .values()
           .stream()
           .sorted(Comparator.comparingDouble(each -> -sum(each, Flow::cost)))
@@ -154,9 +153,8 @@ public record HotPath(
     Map<Place, List<Place>> children = new HashMap<>();
     byPlace
         .keySet()
-        .forEach(
-            place ->
-                children.computeIfAbsent(place.parent(), first -> new ArrayList<>()).add(place));
+        .forEach(place ->
+            children.computeIfAbsent(place.parent(), first -> new ArrayList<>()).add(place));
     Map<Place, HotPath> listed = new HashMap<>();
     for (Place top : children.getOrDefault(null, List.of())) {
       List<Place> named = listBelow(top, byPlace, children, listed);
@@ -175,11 +173,10 @@ public record HotPath(
     double least = NEGLIGIBLE_OF_ALL * sum(flows, Flow::cost);
     listed
         .values()
-        .removeIf(
-            each ->
-                each.reads + each.writes + each.events < 1
-                    && each.failures == 0
-                    && each.cost() < least);
+        .removeIf(each ->
+            each.reads + each.writes + each.events < 1
+                && each.failures == 0
+                && each.cost() < least);
     return Measure.LOAD.rank(
         Stream.of(Measure.values())
             .flatMap(each -> each.rank(listed.values()).stream().limit(KEPT_OF_A_MEASURE))

@@ -76,11 +76,10 @@ enum Quantity {
   static List<Quantity> of(Columns columns) {
     String name = (columns.kind() + " " + columns.operation() + " " + columns.result()).strip();
     return Stream.of(Unit.values())
-        .flatMap(
-            unit ->
-                Stream.of(values())
-                    .filter(each -> each.unit == unit && each.rows.matcher(name).matches())
-                    .limit(1))
+        .flatMap(unit ->
+            Stream.of(values())
+                .filter(each -> each.unit == unit && each.rows.matcher(name).matches())
+                .limit(1))
         .toList();
   }
 

@@ -72,11 +72,8 @@ final class Rises {
     for (Api api : Api.values()) {
       double[] requests =
           table.sum(
-              table.rows(
-                  each ->
-                      each.api() == api
-                          && each.isRequest()
-                          && !each.path().matches("/?|/zookeeper.*")),
+              table.rows(each ->
+                  each.api() == api && each.isRequest() && !each.path().matches("/?|/zookeeper.*")),
               row -> row.counts);
       int first =
           IntStream.range(0, table.slots())
@@ -93,13 +90,12 @@ final class Rises {
     for (List<Series> rows :
         table.rows(each -> slots.length > 0 && !each.isFailure() && isJudged.test(each)).stream()
             .collect(
-                Collectors.groupingBy(
-                    row ->
-                        List.of(
-                            row.columns.api(),
-                            row.columns.kind(),
-                            row.columns.operation(),
-                            row.columns.result())))
+                Collectors.groupingBy(row ->
+                    List.of(
+                        row.columns.api(),
+                        row.columns.kind(),
+                        row.columns.operation(),
+                        row.columns.result())))
             .values()) {
       for (Quantity quantity : Quantity.of(rows.get(0).columns)) {
         Sum sum = new Sum(quantity, rows);
@@ -293,9 +289,8 @@ final class Rises {
       // Earlier rises must not be subtracted from this one.
       int[] calm =
           IntStream.range(usualFrom, pastEnd)
-              .filter(
-                  slot ->
-                      total[slot] <= TOTAL_FACTOR * usual && total[slot] >= usual / TOTAL_FACTOR)
+              .filter(slot ->
+                  total[slot] <= TOTAL_FACTOR * usual && total[slot] >= usual / TOTAL_FACTOR)
               .toArray();
       List<Rise> rises = new ArrayList<>();
       for (Explanation part :

@@ -24,9 +24,8 @@ public record Subtree(
   private static Subtree of(Item item) {
     List<Change> changes =
         item.objects("changes").stream()
-            .map(
-                each ->
-                    new Change(each.number("seconds"), each.number("count"), each.number("bytes")))
+            .map(each ->
+                new Change(each.number("seconds"), each.number("count"), each.number("bytes")))
             .toList();
     return new Subtree(
         Api.in(item),
@@ -45,10 +44,9 @@ public record Subtree(
   public Object json() {
     List<?> all =
         changes.stream()
-            .map(
-                each ->
-                    Json.object(
-                        "seconds", each.seconds(), "count", each.count(), "bytes", each.bytes()))
+            .map(each ->
+                Json.object(
+                    "seconds", each.seconds(), "count", each.count(), "bytes", each.bytes()))
             .toList();
     return Json.object(
         "api", api.word(), "path", path, "count", count, "bytes", bytes, "changes", all);

@@ -64,15 +64,13 @@ record TableCauses(Timeline table, TimeRange range) {
     double[] rates = table.sum(part.rows(), row -> row.counts);
     int[] active = IntStream.of(slots).filter(slot -> rates[slot] > 0).toArray();
     if (IntStream.of(active)
-        .noneMatch(
-            slot ->
-                Math.round(
-                        table.amount(
-                            rates,
-                            Math.max(
-                                slots[0], table.slotAt(table.untilMs(slot) - TimeRange.RECENT_MS)),
-                            slot + 1))
-                    >= LEAST_FAILURES)) {
+        .noneMatch(slot ->
+            Math.round(
+                    table.amount(
+                        rates,
+                        Math.max(slots[0], table.slotAt(table.untilMs(slot) - TimeRange.RECENT_MS)),
+                        slot + 1))
+                >= LEAST_FAILURES)) {
       return Optional.empty();
     }
     return Optional.of(
@@ -115,11 +113,10 @@ record TableCauses(Timeline table, TimeRange range) {
       if (all.stream().noneMatch(each -> onlyFeeds(rise, each))
           && groups.stream().flatMap(List::stream).noneMatch(each -> repeats(rise, each))) {
         groups.stream()
-            .filter(
-                each ->
-                    !rise.explanation().columns().isLevel()
-                        && each.get(0).quantity().kind.equals(rise.quantity().kind)
-                        && each.get(0).accompanies(rise))
+            .filter(each ->
+                !rise.explanation().columns().isLevel()
+                    && each.get(0).quantity().kind.equals(rise.quantity().kind)
+                    && each.get(0).accompanies(rise))
             .findFirst()
             .ifPresentOrElse(
                 each -> each.add(rise), () -> groups.add(new ArrayList<>(List.of(rise))));
@@ -129,12 +126,11 @@ record TableCauses(Timeline table, TimeRange range) {
         each -> each.sort(Comparator.comparingDouble(rise -> -rise.explanation().amount())));
     groups.sort(Comparator.comparingDouble(each -> -each.get(0).strength()));
     return groups.stream()
-        .map(
-            each ->
-                each.get(0).explanation().columns().isLevel()
-                        || each.get(0).quantity() == Quantity.NEW_HISTORY
-                    ? ofGain(each.get(0))
-                    : ofRates(each))
+        .map(each ->
+            each.get(0).explanation().columns().isLevel()
+                    || each.get(0).quantity() == Quantity.NEW_HISTORY
+                ? ofGain(each.get(0))
+                : ofRates(each))
         .toList();
   }
 
@@ -179,9 +175,8 @@ record TableCauses(Timeline table, TimeRange range) {
         .forEach(each -> text.append(" Also ").append(rate(each)).append('.'));
     if (part.columns().kind().equals("event")) {
       source(first, WRITES, row -> row.columns.path().startsWith(part.path()))
-          .ifPresent(
-              each ->
-                  text.append(" Most changes come from ").append(each.clientsText()).append('.'));
+          .ifPresent(each ->
+              text.append(" Most changes come from ").append(each.clientsText()).append('.'));
     }
     return cause(
         first.quantity().kind,
@@ -263,14 +258,11 @@ record TableCauses(Timeline table, TimeRange range) {
     }
     String clients =
         source
-            .map(
-                each ->
-                    (rise.quantity().unit == Quantity.Unit.COUNT
-                            ? " Most new ones"
-                            : " Most writes")
-                        + " come from "
-                        + each.clientsText()
-                        + ".")
+            .map(each ->
+                (rise.quantity().unit == Quantity.Unit.COUNT ? " Most new ones" : " Most writes")
+                    + " come from "
+                    + each.clientsText()
+                    + ".")
             .orElse("");
     return cause(
         rise.quantity().kind,
@@ -330,12 +322,11 @@ record TableCauses(Timeline table, TimeRange range) {
     Pattern wanted = Pattern.compile(operations);
     List<Series> rows =
         table
-            .rows(
-                each ->
-                    each.api() == rise.explanation().columns().api()
-                        && each.isRequest()
-                        && !each.isFailure()
-                        && wanted.matcher(each.operation()).matches())
+            .rows(each ->
+                each.api() == rise.explanation().columns().api()
+                    && each.isRequest()
+                    && !each.isFailure()
+                    && wanted.matcher(each.operation()).matches())
             .stream()
             .filter(isRelated)
             .toList();

@@ -94,13 +94,12 @@ final class Timeline {
     double allMs = Arrays.stream(partsMs).sum();
     return IntStream.range(0, slots())
         .filter(slot -> partsMs[slot] > 0)
-        .mapToObj(
-            slot ->
-                new Overlap(
-                    period,
-                    slot,
-                    partsMs[slot] / allMs / seconds(slot),
-                    lengthMs > JOINED_MS && isJoined(slot) && partsMs[slot] > allMs / 2))
+        .mapToObj(slot ->
+            new Overlap(
+                period,
+                slot,
+                partsMs[slot] / allMs / seconds(slot),
+                lengthMs > JOINED_MS && isJoined(slot) && partsMs[slot] > allMs / 2))
         .toList();
   }
 
@@ -181,11 +180,10 @@ final class Timeline {
     for (Subtree part : subtrees) {
       sizes.addSize(part, part, 1, nowMs);
       subtrees.stream()
-          .filter(
-              each ->
-                  each.api() == part.api()
-                      && !each.path().equals(part.path())
-                      && each.api().contains(each.path(), part.path()))
+          .filter(each ->
+              each.api() == part.api()
+                  && !each.path().equals(part.path())
+                  && each.api().contains(each.path(), part.path()))
           .max(Comparator.comparingInt(each -> each.path().length()))
           .ifPresent(parent -> sizes.addSize(parent, part, -1, nowMs));
     }

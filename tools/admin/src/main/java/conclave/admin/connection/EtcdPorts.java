@@ -128,10 +128,9 @@ public final class EtcdPorts {
   private boolean hasNamedHost(Contact contact) {
     return contact.members().stream()
         .map(member -> HttpEndpoint.address(member).host())
-        .anyMatch(
-            host ->
-                target.etcd().stream()
-                    .anyMatch(url -> Hosts.isSame(HttpEndpoint.address(url).host(), host)));
+        .anyMatch(host ->
+            target.etcd().stream()
+                .anyMatch(url -> Hosts.isSame(HttpEndpoint.address(url).host(), host)));
   }
 
   private URI urlOf(String entry) {

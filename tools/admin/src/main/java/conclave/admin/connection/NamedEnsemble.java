@@ -164,12 +164,8 @@ public record NamedEnsemble(
   private ConclaveClient connect(String servers) {
     return target
         .at(servers.replaceFirst("/.*", ""))
-        .with(
-            options ->
-                options
-                    .withFirstConnectWithinMs(0)
-                    .withAcceptReadOnly(false)
-                    .withRenewSession(false))
+        .with(options ->
+            options.withFirstConnectWithinMs(0).withAcceptReadOnly(false).withRenewSession(false))
         .connect()
         .join();
   }

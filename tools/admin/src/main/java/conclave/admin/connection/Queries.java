@@ -28,14 +28,13 @@ public final class Queries {
             .map(answer -> answer.thenApply(found -> found.isPresent() && first.complete(found)))
             .toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(all)
-        .whenComplete(
-            (none, failure) -> {
-              if (failure == null) {
-                first.complete(Optional.empty());
-              } else {
-                first.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((none, failure) -> {
+          if (failure == null) {
+            first.complete(Optional.empty());
+          } else {
+            first.completeExceptionally(failure);
+          }
+        });
     return first.join();
   }
 

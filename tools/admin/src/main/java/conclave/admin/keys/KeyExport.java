@@ -96,12 +96,11 @@ public final class KeyExport {
     export.prefix = export.readItems(item -> export.checkOrder(item.key()));
     if (!export.isSorted) {
       Set<ByteBuffer> seen = new HashSet<>();
-      export.readItems(
-          item -> {
-            if (!seen.add(ByteBuffer.wrap(item.key()))) {
-              throw invalid("it has the key \"" + KeyText.of(item.key()) + "\" twice", null);
-            }
-          });
+      export.readItems(item -> {
+        if (!seen.add(ByteBuffer.wrap(item.key()))) {
+          throw invalid("it has the key \"" + KeyText.of(item.key()) + "\" twice", null);
+        }
+      });
     }
     return export;
   }
@@ -118,12 +117,11 @@ public final class KeyExport {
 
   /** Passes on the creation of each key under a prefix. */
   void forEach(byte[] newPrefix, Consumer<KeyChange> creations) throws IOException {
-    readItems(
-        item -> {
-          byte[] key = Arrays.copyOf(newPrefix, newPrefix.length + item.key().length);
-          System.arraycopy(item.key(), 0, key, newPrefix.length, item.key().length);
-          creations.accept(new KeyChange(KeyRanges.key(key).key(), item.value(), 0, 0));
-        });
+    readItems(item -> {
+      byte[] key = Arrays.copyOf(newPrefix, newPrefix.length + item.key().length);
+      System.arraycopy(item.key(), 0, key, newPrefix.length, item.key().length);
+      creations.accept(new KeyChange(KeyRanges.key(key).key(), item.value(), 0, 0));
+    });
   }
 
   /** Returns the exported prefix. */

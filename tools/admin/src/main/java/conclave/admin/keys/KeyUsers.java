@@ -56,12 +56,11 @@ public record KeyUsers(KeyClient root) {
   /** Returns the ranges that a user may read. Every user may ask that about itself. */
   public List<KeyRange> readableRanges(String user) {
     return roles(user).orElse(List.of()).stream()
-        .flatMap(
-            role ->
-                root
-                    .call(Call.repeatable("auth/role/get", Map.of("role", role)))
-                    .objects("perm")
-                    .stream())
+        .flatMap(role ->
+            root
+                .call(Call.repeatable("auth/role/get", Map.of("role", role)))
+                .objects("perm")
+                .stream())
         .filter(grant -> !grant.text("permType").equals("WRITE"))
         .map(grant -> new KeyRange(grant.bytes("key"), grant.bytes("range_end")))
         .toList();

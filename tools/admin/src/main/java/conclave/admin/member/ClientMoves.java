@@ -140,11 +140,10 @@ public final class ClientMoves {
     long total = ClientShares.sum(ClientShares.counts(latest, kind));
     Map<Long, Map<String, Long>> orders = new HashMap<>();
     surplus(kind, shares)
-        .forEach(
-            (id, count) -> {
-              progress.accept("Server %s releases %s.".formatted(id, describe(count, kind)));
-              orders.put(id, Map.of(kind.label(), count, "per_second", perSecond));
-            });
+        .forEach((id, count) -> {
+          progress.accept("Server %s releases %s.".formatted(id, describe(count, kind)));
+          orders.put(id, Map.of(kind.label(), count, "per_second", perSecond));
+        });
     BiPredicate<Long, ClientCensus> refuses =
         (id, census) ->
             orders.containsKey(id)
@@ -176,12 +175,11 @@ public final class ClientMoves {
   /** Lets these members refuse clients, but keeps one member open. Also counts the clients. */
   private void steer(BiPredicate<Long, ClientCensus> refuses) {
     Set<Long> closed = new HashSet<>();
-    latest.forEach(
-        (id, census) -> {
-          if (census.isServing() && refuses.test(id, census)) {
-            closed.add(id);
-          }
-        });
+    latest.forEach((id, census) -> {
+      if (census.isServing() && refuses.test(id, census)) {
+        closed.add(id);
+      }
+    });
     List<Long> takers = ClientShares.takers(latest);
     if (closed.containsAll(takers)) {
       takers.stream().filter(id -> !steeredMs.containsKey(id)).forEach(closed::remove);

@@ -60,18 +60,15 @@ public record MemberClients(
   public Optional<List<Connection>> connections() {
     return commands
         .apply("connections")
-        .map(
-            answer ->
-                Stream.of("connections", "secure_connections")
-                    .flatMap(name -> answer.objects(name).stream())
-                    .map(this::connection)
-                    .filter(each -> each.session() != 0)
-                    .toList())
-        .or(
-            () ->
-                word("cons")
-                    .map(
-                        text -> CONNECTION.matcher(text).results().map(this::connection).toList()));
+        .map(answer ->
+            Stream.of("connections", "secure_connections")
+                .flatMap(name -> answer.objects(name).stream())
+                .map(this::connection)
+                .filter(each -> each.session() != 0)
+                .toList())
+        .or(() ->
+            word("cons")
+                .map(text -> CONNECTION.matcher(text).results().map(this::connection).toList()));
   }
 
   private Connection connection(Item json) {
@@ -145,20 +142,18 @@ public record MemberClients(
         .apply("configuration")
         .filter(answer -> answer.has("max_client_cnxns"))
         .map(answer -> (int) answer.number("max_client_cnxns"))
-        .or(
-            () ->
-                word("conf")
-                    .flatMap(text -> LIMIT.matcher(text).results().findFirst())
-                    .map(setting -> Integer.valueOf(setting.group(1))))
+        .or(() ->
+            word("conf")
+                .flatMap(text -> LIMIT.matcher(text).results().findFirst())
+                .map(setting -> Integer.valueOf(setting.group(1))))
         .map(limit -> Math.max(0, limit));
   }
 
   private Optional<String> word(String word) {
     return Optional.of(query.word(member, word))
-        .filter(
-            answer ->
-                !answer.isEmpty()
-                    && !answer.startsWith(word + " is not")
-                    && !answer.startsWith("This ZooKeeper instance"));
+        .filter(answer ->
+            !answer.isEmpty()
+                && !answer.startsWith(word + " is not")
+                && !answer.startsWith("This ZooKeeper instance"));
   }
 }

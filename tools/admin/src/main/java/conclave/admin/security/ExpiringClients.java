@@ -37,14 +37,13 @@ final class ExpiringClients {
       if (lists != null) {
         return query.command(lists, "certificates").objects("certificates").stream()
             .filter(each -> dueExpiryMs(each) > 0 && dueExpiryMs(each) < limit.toEpochMilli())
-            .map(
-                each ->
-                    finding(
-                        server,
-                        "the client certificate " + each.text("subject"),
-                        Instant.ofEpochMilli(dueExpiryMs(each)),
-                        now,
-                        CURE))
+            .map(each ->
+                finding(
+                    server,
+                    "the client certificate " + each.text("subject"),
+                    Instant.ofEpochMilli(dueExpiryMs(each)),
+                    now,
+                    CURE))
             .distinct()
             .toList();
       }

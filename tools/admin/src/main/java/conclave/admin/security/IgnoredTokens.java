@@ -20,13 +20,12 @@ final class IgnoredTokens {
       return List.of();
     }
     return older.stream()
-        .map(
-            each ->
-                SecurityFinding.general(
-                    SecurityFinding.Level.UNKNOWN,
-                    each.address(),
-                    "if a console before 0.6.0 runs with the administrator's certificate, its visitors are etcd's root",
-                    "upgrade the member, or enable etcd's users, as with \"conclave cert client NAME --prefix PREFIX\""))
+        .map(each ->
+            SecurityFinding.general(
+                SecurityFinding.Level.UNKNOWN,
+                each.address(),
+                "if a console before 0.6.0 runs with the administrator's certificate, its visitors are etcd's root",
+                "upgrade the member, or enable etcd's users, as with \"conclave cert client NAME --prefix PREFIX\""))
         .toList();
   }
 

@@ -63,10 +63,9 @@ public record SecurityReport(List<SecurityFinding> findings) {
           TopAcls.check(
               target
                   .at(target.servers().replaceFirst("/.*", ""))
-                  .with(
-                      options ->
-                          options.withConnectTimeoutMs(
-                              Math.max(timeoutMs, options.connectTimeoutMs()))),
+                  .with(options ->
+                      options.withConnectTimeoutMs(
+                          Math.max(timeoutMs, options.connectTimeoutMs()))),
               admitsAnonymous,
               client ->
                   Stream.of(withdrawals(client, ensemble), more.apply(client, ensemble))
@@ -80,13 +79,12 @@ public record SecurityReport(List<SecurityFinding> findings) {
   private static List<SecurityFinding> withdrawals(ConclaveClient client, EnsembleReport ensemble) {
     return StoredWithdrawals.gap(ensemble)
         .filter(gap -> client.blocking().exists(Withdrawals.PATH).isPresent())
-        .map(
-            gap ->
-                SecurityFinding.general(
-                    Level.WARNING,
-                    "",
-                    "withdrawn certificates still connect: " + gap,
-                    StoredWithdrawals.cure(ensemble)))
+        .map(gap ->
+            SecurityFinding.general(
+                Level.WARNING,
+                "",
+                "withdrawn certificates still connect: " + gap,
+                StoredWithdrawals.cure(ensemble)))
         .stream()
         .toList();
   }
@@ -97,13 +95,12 @@ public record SecurityReport(List<SecurityFinding> findings) {
         .filter(
             each -> target.options().tls() != null && StoredWithdrawals.isEnforcedByAll(ensemble))
         .filter(each -> each.hasState() && !each.state().protects(MemberState.Protected.SESSIONS))
-        .map(
-            each ->
-                SecurityFinding.general(
-                    Level.WARNING,
-                    each.address(),
-                    "a client that learns a session's id can resume it, with any certificate",
-                    "set protect.sessions=true"))
+        .map(each ->
+            SecurityFinding.general(
+                Level.WARNING,
+                each.address(),
+                "a client that learns a session's id can resume it, with any certificate",
+                "set protect.sessions=true"))
         .toList();
   }
 
@@ -117,10 +114,8 @@ public record SecurityReport(List<SecurityFinding> findings) {
     String servers =
         ports.stream()
             .filter(each -> each.port().equals(usable))
-            .map(
-                each ->
-                    each.server().replaceFirst("\\d+$", "")
-                        + each.address().replaceFirst(".*:", ""))
+            .map(each ->
+                each.server().replaceFirst("\\d+$", "") + each.address().replaceFirst(".*:", ""))
             .collect(Collectors.joining(","));
     return servers.isEmpty()
         ? unknown(
@@ -218,9 +213,8 @@ public record SecurityReport(List<SecurityFinding> findings) {
   public String text() {
     StringBuilder text = new StringBuilder();
     findings.stream()
-        .filter(
-            each ->
-                !each.server().isEmpty() && (!each.port().isEmpty() || each.level() == Level.OK))
+        .filter(each ->
+            !each.server().isEmpty() && (!each.port().isEmpty() || each.level() == Level.OK))
         .collect(
             Collectors.groupingBy(SecurityFinding::server, LinkedHashMap::new, Collectors.toList()))
         .forEach((server, own) -> text.append(table(server, own)).append('\n'));

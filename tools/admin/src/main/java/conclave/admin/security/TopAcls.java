@@ -135,11 +135,10 @@ record TopAcls(ConclaveClient client, boolean admitsAnonymous) {
 
   private static boolean isForbidden(CompletableFuture<?> request) {
     return request
-        .handle(
-            (done, failure) ->
-                failure != null
-                    && ConclaveException.causeOf(failure) instanceof RefusedException refused
-                    && refused.error() == ErrorCode.NO_AUTH)
+        .handle((done, failure) ->
+            failure != null
+                && ConclaveException.causeOf(failure) instanceof RefusedException refused
+                && refused.error() == ErrorCode.NO_AUTH)
         .join();
   }
 

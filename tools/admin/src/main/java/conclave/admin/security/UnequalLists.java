@@ -39,14 +39,13 @@ final class UnequalLists {
       if (own != null) {
         own.stream()
             .filter(name -> !lists.values().stream().allMatch(list -> list.contains(name)))
-            .forEach(
-                name ->
-                    findings.add(
-                        SecurityFinding.general(
-                            Level.WARNING,
-                            address,
-                            "only some members have " + name + " in " + setting,
-                            SAME_LIST)));
+            .forEach(name ->
+                findings.add(
+                    SecurityFinding.general(
+                        Level.WARNING,
+                        address,
+                        "only some members have " + name + " in " + setting,
+                        SAME_LIST)));
       } else if (isTooOld(server)) {
         findings.add(
             admitsAll(

@@ -42,14 +42,12 @@ public final class WithdrawnInPlan {
     if (ended.isEmpty()) {
       return Optional.empty();
     }
-    ended.forEach(
-        (name, entry) ->
-            warnings.accept(warning(name, named.getOrDefault(name, 0), entry.successor())));
+    ended.forEach((name, entry) ->
+        warnings.accept(warning(name, named.getOrDefault(name, 0), entry.successor())));
     return StoredWithdrawals.gap(EnsembleReport.ask(whole, ANSWER_WITHIN_MS))
-        .map(
-            gap ->
-                "This would give %s access again: %s. Nothing was changed."
-                    .formatted(String.join(", ", ended.keySet()), gap));
+        .map(gap ->
+            "This would give %s access again: %s. Nothing was changed."
+                .formatted(String.join(", ", ended.keySet()), gap));
   }
 
   /** Returns the number of written ACLs for each name of a certificate. */

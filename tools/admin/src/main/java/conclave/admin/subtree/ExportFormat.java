@@ -43,10 +43,8 @@ public final class ExportFormat {
 
   static List<?> json(List<Acl> acl) {
     return acl.stream()
-        .map(
-            each ->
-                Json.object(
-                    "scheme", each.id().scheme(), "id", each.id().id(), "perms", each.perms()))
+        .map(each ->
+            Json.object("scheme", each.id().scheme(), "id", each.id().id(), "perms", each.perms()))
         .toList();
   }
 

@@ -107,11 +107,10 @@ public final class Import implements AutoCloseable {
     }
     return session
         .find(path)
-        .thenCompose(
-            found ->
-                found.isEmpty()
-                    ? completedFuture(found)
-                    : read(wanted, found.get().stat()).thenApply(Optional::of));
+        .thenCompose(found ->
+            found.isEmpty()
+                ? completedFuture(found)
+                : read(wanted, found.get().stat()).thenApply(Optional::of));
   }
 
   /** Returns an existing znode. It has data only if that is known to be the wanted data. */

@@ -60,9 +60,8 @@ public enum Kinds {
   static void requireTtls(Place destination, Plan plan) {
     boolean hasTtls =
         StreamSupport.stream(plan.spliterator(), false)
-            .anyMatch(
-                each ->
-                    each.has(Action.CREATE) && EphemeralOwner.isTtl(each.wanted().owner(), true));
+            .anyMatch(each ->
+                each.has(Action.CREATE) && EphemeralOwner.isTtl(each.wanted().owner(), true));
     // Servers check the kind before the parent and its ACL.
     String path = Paths.child(destination.top(), "conclave-probe");
     Write probe = new Write.Create(path, null, CreateMode.PERSISTENT_WITH_TTL, Acl.OPEN, 1);

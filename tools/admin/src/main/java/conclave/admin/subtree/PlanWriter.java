@@ -148,13 +148,12 @@ public final class PlanWriter {
     boolean isWidened = acls.contains(change.path());
     return session()
         .find(change.path())
-        .thenApply(
-            found ->
-                found
-                    .map(Znode::stat)
-                    .filter(stat -> stat.mzxid() == planned.mzxid())
-                    .filter(stat -> isWidened || stat.aversion() == planned.aversion())
-                    .isPresent());
+        .thenApply(found ->
+            found
+                .map(Znode::stat)
+                .filter(stat -> stat.mzxid() == planned.mzxid())
+                .filter(stat -> isWidened || stat.aversion() == planned.aversion())
+                .isPresent());
   }
 
   private @Nullable Stat comparedStat(Change change) {

@@ -129,13 +129,10 @@ public final class TreeDeletion {
         .client()
         .getChildrenPage(path, "", TreeWalk.PAGE, true)
         .thenApply(Outcome::orThrow)
-        .thenCompose(
-            page ->
-                page.names().isEmpty()
-                    ? completedFuture(page)
-                    : session
-                        .requireRead(path)
-                        .thenCombine(check.apply(path), (read, more) -> page));
+        .thenCompose(page ->
+            page.names().isEmpty()
+                ? completedFuture(page)
+                : session.requireRead(path).thenCombine(check.apply(path), (read, more) -> page));
   }
 
   private Level first(String path, ChildPage page) {

@@ -85,13 +85,12 @@ public interface TreeSession {
   /** Makes the result empty if the request is refused with one of the errors. */
   default <T> CompletableFuture<Optional<T>> unless(
       CompletableFuture<T> request, ErrorCode... errors) {
-    return request.handle(
-        (value, failure) -> {
-          if (failure != null && !Arrays.asList(errors).contains(refusal(failure))) {
-            throw new CompletionException(ConclaveException.causeOf(failure));
-          }
-          return Optional.ofNullable(value);
-        });
+    return request.handle((value, failure) -> {
+      if (failure != null && !Arrays.asList(errors).contains(refusal(failure))) {
+        throw new CompletionException(ConclaveException.causeOf(failure));
+      }
+      return Optional.ofNullable(value);
+    });
   }
 
   /**
@@ -100,13 +99,11 @@ public interface TreeSession {
    */
   default CompletableFuture<Optional<Znode>> find(String path) {
     return unless(client().exists(path), ErrorCode.NO_AUTH)
-        .thenApply(
-            reply ->
-                reply.isPresent() && reply.get().isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(
-                        Znode.withoutData(
-                            path, List.of(), reply.flatMap(stat -> stat).orElse(null))));
+        .thenApply(reply ->
+            reply.isPresent() && reply.get().isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                    Znode.withoutData(path, List.of(), reply.flatMap(stat -> stat).orElse(null))));
   }
 
   /** Whether work on the subtree at {@code top} omits the path, since every server has its own. */

@@ -171,20 +171,18 @@ final class WidenedAcls implements AutoCloseable {
 
   private void narrow(Predicate<String> isFinished) {
     Map<String, CompletableFuture<?>> replies = new HashMap<>();
-    widened.forEach(
-        (path, acl) -> {
-          if (isFinished.test(path)) {
-            replies.put(
-                path,
-                session.unless(
-                    session.setAcl(path, acl, ConclaveClient.ANY_VERSION), ErrorCode.NO_NODE));
-          }
-        });
-    replies.forEach(
-        (path, reply) -> {
-          Futures.await(reply);
-          widened.remove(path);
-        });
+    widened.forEach((path, acl) -> {
+      if (isFinished.test(path)) {
+        replies.put(
+            path,
+            session.unless(
+                session.setAcl(path, acl, ConclaveClient.ANY_VERSION), ErrorCode.NO_NODE));
+      }
+    });
+    replies.forEach((path, reply) -> {
+      Futures.await(reply);
+      widened.remove(path);
+    });
   }
 
   /** Whether the writer could add its entry again, or the znode is missing. */

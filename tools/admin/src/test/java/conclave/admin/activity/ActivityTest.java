@@ -70,22 +70,14 @@ class ActivityTest {
   void equalSlowRequestsAreOneRow() {
     String slow =
         IntStream.range(0, 6)
-            .mapToObj(
-                i ->
-                    "{'time_ms':%d,'operation':'%s','path':'/a/%d','duration_ms':%d,'waits_ms':{'disk':100},'client':{'address':'h:%d'}}"
-                        .formatted(NOW_MS - i, i < 5 ? "setData" : "create", i, 100 + i, i))
+            .mapToObj(i ->
+                "{'time_ms':%d,'operation':'%s','path':'/a/%d','duration_ms':%d,'waits_ms':{'disk':100},'client':{'address':'h:%d'}}"
+                    .formatted(NOW_MS - i, i < 5 ? "setData" : "create", i, 100 + i, i))
             .collect(Collectors.joining(","));
     Activity activity = of(answer("a", NOW_MS, "'slow_requests':[" + slow + "]"));
     assertThat(activity.slowRequests())
-        .extracting(
-            each ->
-                each.count()
-                    + " "
-                    + each.path()
-                    + " "
-                    + each.durationMs()
-                    + " "
-                    + each.client().name())
+        .extracting(each ->
+            each.count() + " " + each.path() + " " + each.durationMs() + " " + each.client().name())
         .containsExactly("5 /a/… 104 h", "1 /a/5 105 h:5");
     assertThat(activity.causes()).extracting(Cause::kind).containsExactly("slow_requests");
   }
@@ -136,7 +128,8 @@ class ActivityTest {
 """
 'ended':[{'id':'0x1','time_ms':9995000,'expired':true,'timeout_ms':6000,'owned':1,'paths':['/lock'],'contact':{'state':'silent','client':{'address':'h:1'}}}],
 'events':[{'kind':'pause','count':1,'since_ms':9988000,'time_ms':9999000,'longest_ms':11000},
-{'kind':'election','since_ms':9999005,'time_ms':9999070,'text':'Server 2 leads epoch 1. Cause: the leader was silent'}]""";
+{'kind':'election','since_ms':9999005,'time_ms':9999070,'text':'Server 2 leads epoch 1. Cause: the leader was silent'}]\
+""";
     Activity activity = of(answer("a", NOW_MS, lists));
     assertThat(activity.causes()).extracting(Cause::kind).containsExactly("pause", "expiry");
     assertThat(activity.causes().get(1).text())
@@ -188,10 +181,8 @@ class ActivityTest {
     String events =
         "'events':["
             + IntStream.range(0, 6)
-                .mapToObj(
-                    i ->
-                        event.formatted(NOW_MS, "85 % of the quota count=100 is used by /t" + i)
-                            + ",")
+                .mapToObj(i ->
+                    event.formatted(NOW_MS, "85 % of the quota count=100 is used by /t" + i) + ",")
                 .collect(Collectors.joining())
             + event.formatted(NOW_MS - 1, "90 % of maxSessions=10 is used by sessions")
             + ","

@@ -120,14 +120,13 @@ final class ObserverProtocol {
   }
 
   private boolean takeSnapshot() {
-    decoder.drain(
-        (bytes, offset, length) -> {
-          try {
-            return receiver.snapshot(bytes, offset, length);
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    decoder.drain((bytes, offset, length) -> {
+      try {
+        return receiver.snapshot(bytes, offset, length);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
     if (receiver.isSnapshotDone()) {
       decoder.resume();
     }

@@ -45,9 +45,8 @@ public record Index(long repositoryId, List<Branch> branches, List<BackupFile> f
   public Optional<Branch> currentBranch() {
     return branches.stream()
         .filter(branch -> !files(branch.number()).isEmpty())
-        .reduce(
-            (older, newer) ->
-                older.head().ensembleId() != 0 && endMs(older) > endMs(newer) ? older : newer);
+        .reduce((older, newer) ->
+            older.head().ensembleId() != 0 && endMs(older) > endMs(newer) ? older : newer);
   }
 
   private long endMs(Branch branch) {
@@ -104,11 +103,9 @@ public record Index(long repositoryId, List<Branch> branches, List<BackupFile> f
         .map(Period::lastZxid)
         .max(Long::compare)
         .filter(lastZxid -> lastZxid < branch.head().zxid())
-        .map(
-            lastZxid ->
-                "The transactions of branch %s after %s, up to %s, can't be restored."
-                    .formatted(
-                        branch.number(), Zxid.hex(lastZxid), Zxid.hex(branch.head().zxid())));
+        .map(lastZxid ->
+            "The transactions of branch %s after %s, up to %s, can't be restored."
+                .formatted(branch.number(), Zxid.hex(lastZxid), Zxid.hex(branch.head().zxid())));
   }
 
   /**
@@ -169,11 +166,8 @@ public record Index(long repositoryId, List<Branch> branches, List<BackupFile> f
         repositoryId,
         branches,
         files.stream()
-            .map(
-                file ->
-                    file.branch() == branch && file.lastZxid() == zxid
-                        ? file.completeAt(timeMs)
-                        : file)
+            .map(file ->
+                file.branch() == branch && file.lastZxid() == zxid ? file.completeAt(timeMs) : file)
             .toList());
   }
 
@@ -186,11 +180,10 @@ public record Index(long repositoryId, List<Branch> branches, List<BackupFile> f
         repositoryId,
         branches,
         files.stream()
-            .map(
-                file ->
-                    file.branch() == branch.number() && file.lastZxid() == branch.head().zxid()
-                        ? file.withCompleteMs(Math.max(file.timeMs(), nowMs))
-                        : file)
+            .map(file ->
+                file.branch() == branch.number() && file.lastZxid() == branch.head().zxid()
+                    ? file.withCompleteMs(Math.max(file.timeMs(), nowMs))
+                    : file)
             .toList());
   }
 

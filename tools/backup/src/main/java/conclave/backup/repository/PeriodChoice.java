@@ -167,12 +167,11 @@ record PeriodChoice(Repository repository, List<Period> periods) {
       String advice =
           begun.stream()
               .max(Comparator.comparingLong(last))
-              .map(
-                  before ->
-                      "The last restorable point in time before it is "
-                          + Zxid.hex(before.lastZxid())
-                          + ", valid until "
-                          + Moment.text(before.untilMs()))
+              .map(before ->
+                  "The last restorable point in time before it is "
+                      + Zxid.hex(before.lastZxid())
+                      + ", valid until "
+                      + Moment.text(before.untilMs()))
               .orElse("Its first period is from " + periods.get(0).text());
       throw new RefusedBackupException(
           "The repository doesn't cover " + text + ". " + advice + ".");

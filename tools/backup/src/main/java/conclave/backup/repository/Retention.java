@@ -32,11 +32,10 @@ record Retention(long cutoffMs, long nowMs, ToLongFunction<BackupFile> observedM
         expired.addAll(files);
       } else {
         lastOldCopy(files)
-            .ifPresent(
-                base -> {
-                  bases.add(base);
-                  files.stream().filter(file -> precedes(file, base)).forEach(expired::add);
-                });
+            .ifPresent(base -> {
+              bases.add(base);
+              files.stream().filter(file -> precedes(file, base)).forEach(expired::add);
+            });
       }
     }
     return new Pruning.Plan(expired, bases, List.of());
@@ -107,12 +106,10 @@ record Retention(long cutoffMs, long nowMs, ToLongFunction<BackupFile> observedM
     long leastAgeMs = Math.max(nowMs - cutoffMs, UPLOAD_GRACE.toMillis());
     return stored.stream()
         .filter(file -> !listed.contains(file.name()))
-        .filter(
-            file ->
-                confirmedAgeMs(
-                        file.modifiedMs(),
-                        LongStream.of(times).filter(ms -> ms > file.modifiedMs()))
-                    >= leastAgeMs)
+        .filter(file ->
+            confirmedAgeMs(
+                    file.modifiedMs(), LongStream.of(times).filter(ms -> ms > file.modifiedMs()))
+                >= leastAgeMs)
         .map(ObjectStore.Listed::name)
         .toList();
   }

@@ -83,11 +83,10 @@ final class AwsHttp implements SdkHttpClient {
             .responseBody(
                 answer
                     .responseBody()
-                    .orElseGet(
-                        () ->
-                            answer.httpResponse().isSuccessful()
-                                ? null
-                                : EarlyRefusal.read(head, route, network)))
+                    .orElseGet(() ->
+                        answer.httpResponse().isSuccessful()
+                            ? null
+                            : EarlyRefusal.read(head, route, network)))
             .build();
       } catch (IOException e) {
         String advice = StoreNetwork.advice(route, e);

@@ -75,12 +75,11 @@ public record AzureSettings(
 
   private String ofIdentity(String name) {
     return variable(name)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "The workload identity lacks "
-                        + name
-                        + ". Check the annotations of the pod's service account"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "The workload identity lacks "
+                    + name
+                    + ". Check the annotations of the pod's service account"));
   }
 
   private Optional<String> variable(String name) {

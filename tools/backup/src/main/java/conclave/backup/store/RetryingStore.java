@@ -62,13 +62,11 @@ public final class RetryingStore implements ObjectStore {
     CompletableFuture<Boolean> isLate =
         new CompletableFuture<Boolean>().completeOnTimeout(true, usual.toSeconds(), SECONDS);
     var unused =
-        isLate.thenAccept(
-            late -> {
-              if (late) {
-                LOG.warn(
-                    "{} hasn't completed a request in {} s. Waiting.", store, usual.toSeconds());
-              }
-            });
+        isLate.thenAccept(late -> {
+          if (late) {
+            LOG.warn("{} hasn't completed a request in {} s. Waiting.", store, usual.toSeconds());
+          }
+        });
     try {
       return retry(readName, call);
     } finally {

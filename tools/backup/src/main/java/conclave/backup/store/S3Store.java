@@ -252,10 +252,9 @@ public final class S3Store implements MultipartStore {
         .listObjectsV2Paginator(list -> list.bucket(bucket).prefix(prefix + folderPrefix))
         .contents()
         .stream()
-        .map(
-            object ->
-                new Listed(
-                    object.key().substring(prefix.length()), object.lastModified().toEpochMilli()))
+        .map(object ->
+            new Listed(
+                object.key().substring(prefix.length()), object.lastModified().toEpochMilli()))
         .toList();
   }
 

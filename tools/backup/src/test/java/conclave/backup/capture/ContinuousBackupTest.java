@@ -204,8 +204,7 @@ class ContinuousBackupTest extends FollowFixture {
   void theManualListsEveryMetric() throws IOException {
     String page = Files.readString(Path.of("../../docs/reference/other-metrics.md"));
     assertThat(BackupMetric.values())
-        .allSatisfy(
-            metric ->
-                assertThat(page).contains("| `" + metric.key() + "` | " + metric.help() + " |"));
+        .allSatisfy(metric ->
+            assertThat(page).contains("| `" + metric.key() + "` | " + metric.help() + " |"));
   }
 }

@@ -106,11 +106,10 @@ abstract class FollowFixture {
             new FollowOptions(Duration.ofMillis(5), keep, spool, spoolBytes, false),
             clock);
     running =
-        new FutureTask<>(
-            () -> {
-              backup.run();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          backup.run();
+          return null;
+        });
     new Thread(running).start();
   }
 
@@ -186,9 +185,8 @@ abstract class FollowFixture {
 
   List<String> periods() throws IOException {
     return repository.index().periods().stream()
-        .map(
-            period ->
-                period.branch().number() + ": " + period.firstZxid() + "-" + period.lastZxid())
+        .map(period ->
+            period.branch().number() + ": " + period.firstZxid() + "-" + period.lastZxid())
         .toList();
   }
 

@@ -78,14 +78,13 @@ class ObserverProtocolTest {
         new Repository(new DirectoryStore(root), Encryption.NONE, TestRetries.IMMEDIATE);
     try (Spool spool = Spool.open(null, repository)) {
       Index index = spool.attach(List.of());
-      assertThatThrownBy(
-              () ->
-                  Recorder.copy(
-                      leader,
-                      new BranchChoice(index, 0, false)::of,
-                      spool,
-                      Clock.SYSTEM,
-                      repository::add))
+      assertThatThrownBy(() ->
+              Recorder.copy(
+                  leader,
+                  new BranchChoice(index, 0, false)::of,
+                  spool,
+                  Clock.SYSTEM,
+                  repository::add))
           .isInstanceOf(IOException.class);
     }
     return repository;

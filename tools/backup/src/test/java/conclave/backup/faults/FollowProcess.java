@@ -33,11 +33,10 @@ final class FollowProcess {
             new FollowOptions(Duration.ofMillis(2), keep, spool, 1 << 20, false),
             clock);
     running =
-        new FutureTask<>(
-            () -> {
-              backup.run();
-              return null;
-            });
+        new FutureTask<>(() -> {
+          backup.run();
+          return null;
+        });
     new Thread(running, "follow").start();
   }
 

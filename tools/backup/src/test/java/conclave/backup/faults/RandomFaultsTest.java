@@ -159,14 +159,13 @@ class RandomFaultsTest {
       case DAMAGE -> damageAFile();
       case KILL -> killAtAnyTime();
       case CREATE ->
-          attempt(
-              repository ->
-                  SingleCopy.take(
-                      new Mortal().connect(source, clocks.operator),
-                      repository,
-                      newDirectory(),
-                      false,
-                      clocks.operator));
+          attempt(repository ->
+              SingleCopy.take(
+                  new Mortal().connect(source, clocks.operator),
+                  repository,
+                  newDirectory(),
+                  false,
+                  clocks.operator));
       case PRUNE -> attempt(this::prune);
       case PRUNE_AFTER_JUMP -> {
         clocks.operator.jump(random);

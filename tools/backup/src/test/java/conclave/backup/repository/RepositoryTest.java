@@ -255,13 +255,12 @@ class RepositoryTest extends RepositoryFixture {
   void anUpdateIsRepeatedAfterThatOfAnotherWriter() throws Exception {
     copy(2);
     new Repository(new DirectoryStore(root), Encryption.NONE, TestRetries.IMMEDIATE)
-        .update(
-            index -> {
-              if (index.files().size() == 1) {
-                copy(9);
-              }
-              return index.completeAt(1, 2, 3);
-            });
+        .update(index -> {
+          if (index.files().size() == 1) {
+            copy(9);
+          }
+          return index.completeAt(1, 2, 3);
+        });
     assertThat(repository.index().files())
         .extracting(BackupFile::completeMs)
         .containsExactly(3L, 9L);

@@ -190,7 +190,8 @@ class AzureStoreTest {
         """
         \ufeff<?xml version="1.0" encoding="utf-8"?><EnumerationResults><Blobs><Blob><Name>%s</Name>
         <Properties><Last-Modified>Thu, 01 Jan 1970 00:00:07 GMT</Last-Modified></Properties>
-        </Blob></Blobs><NextMarker>%s</NextMarker></EnumerationResults>""";
+        </Blob></Blobs><NextMarker>%s</NextMarker></EnumerationResults>\
+        """;
     answer =
         exchange ->
             send(

@@ -101,11 +101,10 @@ public final class PipelinedScenario implements OneByOne {
     List<String> parents = createParents(server, top, connections);
     List<List<String>> paths =
         parents.stream()
-            .map(
-                parent ->
-                    IntStream.range(0, each)
-                        .mapToObj(i -> String.format(Locale.ROOT, "%s/n%06d", parent, i))
-                        .toList())
+            .map(parent ->
+                IntStream.range(0, each)
+                    .mapToObj(i -> String.format(Locale.ROOT, "%s/n%06d", parent, i))
+                    .toList())
             .toList();
     List<String> all = paths.stream().flatMap(List::stream).toList();
     try (PipelinedLoad load = PipelinedLoad.open(server, Requests.createAll(all, Payload.data()))) {

@@ -20,11 +20,10 @@ final class ConclavePipelinedClient implements PipelinedClient {
   public void create(List<String> paths, byte[] data) {
     CompletableFuture.allOf(
             paths.stream()
-                .map(
-                    path ->
-                        client
-                            .create(path, data, CreateMode.PERSISTENT)
-                            .thenAccept(outcome -> outcome.orThrow()))
+                .map(path ->
+                    client
+                        .create(path, data, CreateMode.PERSISTENT)
+                        .thenAccept(outcome -> outcome.orThrow()))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
   }
@@ -33,18 +32,16 @@ final class ConclavePipelinedClient implements PipelinedClient {
   public void get(String path, Consumer<@Nullable Throwable> done) {
     client
         .getData(path)
-        .whenComplete(
-            (outcome, failure) ->
-                done.accept(failure == null ? problem(outcome.refusal()) : failure));
+        .whenComplete((outcome, failure) ->
+            done.accept(failure == null ? problem(outcome.refusal()) : failure));
   }
 
   @Override
   public void set(String path, byte[] data, Consumer<@Nullable Throwable> done) {
     client
         .setData(path, data, ConclaveClient.ANY_VERSION)
-        .whenComplete(
-            (outcome, failure) ->
-                done.accept(failure == null ? problem(outcome.refusal()) : failure));
+        .whenComplete((outcome, failure) ->
+            done.accept(failure == null ? problem(outcome.refusal()) : failure));
   }
 
   private static @Nullable Throwable problem(@Nullable Object refusal) {

@@ -136,9 +136,8 @@ final class EagerClients implements AutoCloseable {
   /** Runs until every client has had a new write acknowledged. */
   void pumpUntilAllWrite() throws IOException {
     int[] from = clients.stream().mapToInt(client -> client.nextWrite).toArray();
-    pumpUntil(
-        () ->
-            clients.stream().allMatch(client -> client.acknowledged.length() > from[client.index]));
+    pumpUntil(() ->
+        clients.stream().allMatch(client -> client.acknowledged.length() > from[client.index]));
   }
 
   /**

@@ -61,12 +61,11 @@ public final class OverloadScenario implements OneByOne {
           EagerClients calm = EagerClients.open(List.of(server.address()), CALM)) {
         List<Period> periods = new ArrayList<>();
         while (periods.size() < PERIODS) {
-          calm.pumpDuring(
-              () -> {
-                deleteOldFiles(directory);
-                deleteOldFiles(controlDirectory);
-                return null;
-              });
+          calm.pumpDuring(() -> {
+            deleteOldFiles(directory);
+            deleteOldFiles(controlDirectory);
+            return null;
+          });
           periods.add(runPeriod(bench, server, control, load, calm));
         }
         calm.pumpUntilAllWrite();

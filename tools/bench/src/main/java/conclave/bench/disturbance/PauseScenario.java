@@ -185,10 +185,9 @@ public final class PauseScenario implements OneByOne {
       long pauseNanos = TimeUnit.MILLISECONDS.toNanos(NeighbourScenario.CALM.thinkMs());
       List<RepeatedPuts> writers =
           IntStream.range(0, EagerClients.CLIENTS)
-              .mapToObj(
-                  i ->
-                      new RepeatedPuts(
-                          client, "calm" + i, Payload.data(), pauseNanos, new Histogram(3)))
+              .mapToObj(i ->
+                  new RepeatedPuts(
+                      client, "calm" + i, Payload.data(), pauseNanos, new Histogram(3)))
               .toList();
       try (ParallelLoads calm = new ParallelLoads(writers);
           EtcdLoad load = new EtcdLoad(server)) {

@@ -78,10 +78,9 @@ public final class Report {
     return Stream.<Quantity>concat(
             Arrays.stream(Metric.values()),
             Arrays.stream(Growth.values()).flatMap(curve -> curve.points().stream()))
-        .filter(
-            metric ->
-                results.figure(reference, metric).isPresent()
-                    || results.figure(Implementation.CONCLAVE, metric).isPresent())
+        .filter(metric ->
+            results.figure(reference, metric).isPresent()
+                || results.figure(Implementation.CONCLAVE, metric).isPresent())
         .toList();
   }
 

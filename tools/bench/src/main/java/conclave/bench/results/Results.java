@@ -82,10 +82,9 @@ public final class Results {
     return samples.stream()
         .mapToInt(Sample::round)
         .distinct()
-        .mapToDouble(
-            round ->
-                medianOfRound(Implementation.CONCLAVE, metric, round)
-                    / medianOfRound(Implementation.BASELINE, metric, round))
+        .mapToDouble(round ->
+            medianOfRound(Implementation.CONCLAVE, metric, round)
+                / medianOfRound(Implementation.BASELINE, metric, round))
         .filter(Double::isFinite);
   }
 

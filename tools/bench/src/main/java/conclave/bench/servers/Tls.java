@@ -94,10 +94,8 @@ public final class Tls {
         lines.add("secureClientPort=" + addresses.get(id - 1).getPort());
       }
       case ETCD_CLIENTS ->
-          lines.replaceAll(
-              line ->
-                  line.replaceFirst(
-                      "^etcdClientPort=(.*)", "etcdClientUrls=" + clientUrls(id, "$1")));
+          lines.replaceAll(line ->
+              line.replaceFirst("^etcdClientPort=(.*)", "etcdClientUrls=" + clientUrls(id, "$1")));
     }
   }
 

@@ -34,11 +34,10 @@ final class CalmWrites {
       return;
     }
     long beganNanos = System.nanoTime();
-    client.write(
-        isWritten -> {
-          add(System.nanoTime() - beganNanos, isWritten);
-          scheduleWrite(client);
-        });
+    client.write(isWritten -> {
+      add(System.nanoTime() - beganNanos, isWritten);
+      scheduleWrite(client);
+    });
   }
 
   private synchronized void add(long nanos, boolean isWritten) {

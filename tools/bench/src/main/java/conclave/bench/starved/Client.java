@@ -122,21 +122,19 @@ abstract class Client {
             .connect(servers.get(attempts++ % servers.size()), new InetSocketAddress(source, 0));
     Channel opened = connecting.channel();
     channel = opened;
-    connecting.addListener(
-        result -> {
-          if (result.isSuccess()) {
-            addTls(opened);
-            onConnected(opened);
-          }
-        });
+    connecting.addListener(result -> {
+      if (result.isSuccess()) {
+        addTls(opened);
+        onConnected(opened);
+      }
+    });
     opened
         .closeFuture()
-        .addListener(
-            closed -> {
-              if (opened.equals(channel)) {
-                disconnect();
-              }
-            });
+        .addListener(closed -> {
+          if (opened.equals(channel)) {
+            disconnect();
+          }
+        });
   }
 
   private void addTls(Channel opened) {

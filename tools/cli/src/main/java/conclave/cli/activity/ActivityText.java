@@ -136,13 +136,12 @@ record ActivityText(Activity activity, int rows, HotPath.Measure measure) {
       String changes =
           each.changes().stream()
               .filter(change -> change.count() != 0)
-              .map(
-                  change ->
-                      String.format(
-                          Locale.ROOT,
-                          "%+,d in %s",
-                          change.count(),
-                          Amounts.duration(1000 * change.seconds())))
+              .map(change ->
+                  String.format(
+                      Locale.ROOT,
+                      "%+,d in %s",
+                      change.count(),
+                      Amounts.duration(1000 * change.seconds())))
               .collect(Collectors.joining(", "));
       add(
           table,

@@ -105,11 +105,10 @@ public final class DuCommand implements Callable<Integer> {
     }
     print(
         lists.stream()
-            .filter(
-                each ->
-                    isPrefix
-                        || each.get(0).count() > 0
-                        || each.get(0).historyBytes() >= NOTABLE_HISTORY_BYTES)
+            .filter(each ->
+                isPrefix
+                    || each.get(0).count() > 0
+                    || each.get(0).historyBytes() >= NOTABLE_HISTORY_BYTES)
             .toList(),
         chroot);
     answers.stream()

@@ -66,11 +66,10 @@ final class ReportArchive {
     }
     lists.stream()
         .filter(Answer::isGiven)
-        .forEach(
-            each ->
-                files.put(
-                    folder(each.server()) + "activity.json",
-                    Json.pretty(each.body().members()) + "\n"));
+        .forEach(each ->
+            files.put(
+                folder(each.server()) + "activity.json",
+                Json.pretty(each.body().members()) + "\n"));
     diagnostics.forEach(this::addDiagnostics);
     String missing = gaps.stream().map(gap -> "- " + gap + "\n").collect(Collectors.joining());
     files.put(

@@ -56,14 +56,13 @@ public final class BackupCommand implements Callable<Integer> {
 
   /** Returns the result of the work, or fails with a message and an exit code. */
   static <T> T explained(Work<T> work) throws CommandFailure {
-    return HistoryFailure.explained(
-        () -> {
-          try {
-            return work.run();
-          } catch (IOException e) {
-            throw Failures.of(e);
-          }
-        });
+    return HistoryFailure.explained(() -> {
+      try {
+        return work.run();
+      } catch (IOException e) {
+        throw Failures.of(e);
+      }
+    });
   }
 
   /** Parses {@code --keep}. */

@@ -59,13 +59,9 @@ final class BackupPruneCommand extends RepositoryCommand {
       return;
     }
     plan.bases()
-        .forEach(
-            base ->
-                print(
-                    "keep "
-                        + base.name()
-                        + ": the last full backup before "
-                        + Moment.text(cutoffMs)));
+        .forEach(base ->
+            print(
+                "keep " + base.name() + ": the last full backup before " + Moment.text(cutoffMs)));
     if (dryRun) {
       plan.expired().forEach(file -> print("delete " + file.name()));
       plan.leftovers().forEach(name -> print("delete " + name + ": not in the index"));

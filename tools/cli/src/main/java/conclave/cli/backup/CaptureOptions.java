@@ -185,10 +185,9 @@ final class CaptureOptions {
         members(target).members().values().stream()
             .filter(member -> !member.observer())
             .flatMap(member -> member.addresses().stream())
-            .flatMap(
-                address ->
-                    hostsFor(address.host(), listed)
-                        .map(host -> new HostPort(host, address.quorumPort())))
+            .flatMap(address ->
+                hostsFor(address.host(), listed)
+                    .map(host -> new HostPort(host, address.quorumPort())))
             .distinct()
             .toList();
     if (addresses.isEmpty()) {

@@ -2,7 +2,6 @@ package conclave.cli.common;
 
 import java.io.Console;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 

@@ -223,15 +223,14 @@ final class Child {
     boolean isForGroup =
         signal != GroupSignal.NONE
             && (forwardedSignal == GroupSignal.NONE || forwardedSignal == signal);
-    stop(
-        each -> {
-          boolean isSignalled =
-              (isForGroup && GroupSignal.reaches(signal, each))
-                  || (process.exitValue() == TIMED_OUT && GroupSignal.isReachedByTimeout(each));
-          if (!isSignalled) {
-            each.destroy();
-          }
-        });
+    stop(each -> {
+      boolean isSignalled =
+          (isForGroup && GroupSignal.reaches(signal, each))
+              || (process.exitValue() == TIMED_OUT && GroupSignal.isReachedByTimeout(each));
+      if (!isSignalled) {
+        each.destroy();
+      }
+    });
   }
 
   /** Forwards a signal to the command. After its end, a request to stop goes to its survivors. */

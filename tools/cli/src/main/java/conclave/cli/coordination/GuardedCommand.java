@@ -132,17 +132,15 @@ public abstract class GuardedCommand implements Callable<Integer> {
    */
   final void warnOfOtherRecipes(ConclaveClient client, Contender.Kind own) {
     Holders.contenders(client, path)
-        .thenAccept(
-            all ->
-                all.stream()
-                    .filter(each -> !own.queuesWith(each.kind()))
-                    .map(each -> recipe(each.kind()))
-                    .distinct()
-                    .forEach(
-                        other ->
-                            say(
-                                "warning: %s is also in use as %s, which doesn't exclude this command"
-                                    .formatted(path, other))));
+        .thenAccept(all ->
+            all.stream()
+                .filter(each -> !own.queuesWith(each.kind()))
+                .map(each -> recipe(each.kind()))
+                .distinct()
+                .forEach(other ->
+                    say(
+                        "warning: %s is also in use as %s, which doesn't exclude this command"
+                            .formatted(path, other))));
   }
 
   private static String recipe(Contender.Kind kind) {
@@ -218,13 +216,10 @@ public abstract class GuardedCommand implements Callable<Integer> {
   /** Returns a message with the holder or leader that this command waits for. */
   final CompletableFuture<String> holder(ConclaveClient client) {
     return Holders.at(client, path)
-        .thenApply(
-            holders ->
-                "waiting for "
-                    + path
-                    + (holders.each().isEmpty()
-                        ? ""
-                        : ", held by " + holders.each().get(0).text()));
+        .thenApply(holders ->
+            "waiting for "
+                + path
+                + (holders.each().isEmpty() ? "" : ", held by " + holders.each().get(0).text()));
   }
 
   final int gaveUp(String what) {
@@ -276,12 +271,11 @@ public abstract class GuardedCommand implements Callable<Integer> {
   /** Adapts a recipe that waits without a time limit to the result type of one with a limit. */
   static CompletableFuture<Optional<Held>> always(CompletableFuture<Held> acquisition) {
     CompletableFuture<Optional<Held>> result = acquisition.thenApply(Optional::of);
-    result.whenComplete(
-        (held, failure) -> {
-          if (result.isCancelled()) {
-            acquisition.cancel(true);
-          }
-        });
+    result.whenComplete((held, failure) -> {
+      if (result.isCancelled()) {
+        acquisition.cancel(true);
+      }
+    });
     return result;
   }
 }

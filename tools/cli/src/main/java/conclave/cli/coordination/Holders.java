@@ -70,15 +70,14 @@ record Holders(String path, List<Holder> each, int waiting) {
     List<CompletableFuture<Optional<Holder>>> reads =
         Contender.holders(all).stream().map(each -> read(client, path, each.znode())).toList();
     return CompletableFuture.allOf(reads.toArray(CompletableFuture<?>[]::new))
-        .thenCompose(
-            done -> {
-              List<Holder> found = reads.stream().flatMap(read -> read.join().stream()).toList();
-              // If the holders have left meanwhile, the next contender holds the lock.
-              return found.isEmpty() && !reads.isEmpty()
-                  ? at(client, path)
-                  : CompletableFuture.completedFuture(
-                      new Holders(path, found, all.size() - reads.size()));
-            });
+        .thenCompose(done -> {
+          List<Holder> found = reads.stream().flatMap(read -> read.join().stream()).toList();
+          // If the holders have left meanwhile, the next contender holds the lock.
+          return found.isEmpty() && !reads.isEmpty()
+              ? at(client, path)
+              : CompletableFuture.completedFuture(
+                  new Holders(path, found, all.size() - reads.size()));
+        });
   }
 
   private static CompletableFuture<Optional<Holder>> read(

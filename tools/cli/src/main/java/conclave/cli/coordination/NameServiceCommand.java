@@ -162,29 +162,27 @@ public final class NameServiceCommand implements Callable<Integer> {
     byte[] data = ownAddress().getBytes(UTF_8);
     client
         .create(directory(mode) + "/" + mode + "-", data, CreateMode.EPHEMERAL_SEQUENTIAL)
-        .whenComplete(
-            (outcome, failure) -> {
-              if (outcome == null) {
-                registerFailed(client, failures, failure);
-              } else if (outcome.was(Refusal.NO_NODE) && failures < Backoff.MOST_ATTEMPTS) {
-                client
-                    .ensurePath(directory(mode))
-                    .whenComplete(
-                        (made, trouble) -> {
-                          if (trouble == null) {
-                            registerLater(client, failures + 1);
-                          } else {
-                            registerFailed(client, failures, trouble);
-                          }
-                        });
-              } else if (!outcome.isDone()) {
-                over.completeExceptionally(
-                    new IllegalStateException("the server refused " + outcome.refusal()));
-              } else {
-                Created created = outcome.orThrow();
-                printRegistration(created.path());
-              }
-            });
+        .whenComplete((outcome, failure) -> {
+          if (outcome == null) {
+            registerFailed(client, failures, failure);
+          } else if (outcome.was(Refusal.NO_NODE) && failures < Backoff.MOST_ATTEMPTS) {
+            client
+                .ensurePath(directory(mode))
+                .whenComplete((made, trouble) -> {
+                  if (trouble == null) {
+                    registerLater(client, failures + 1);
+                  } else {
+                    registerFailed(client, failures, trouble);
+                  }
+                });
+          } else if (!outcome.isDone()) {
+            over.completeExceptionally(
+                new IllegalStateException("the server refused " + outcome.refusal()));
+          } else {
+            Created created = outcome.orThrow();
+            printRegistration(created.path());
+          }
+        });
   }
 
   private void registerLater(ConclaveClient client, int failures) {
@@ -200,14 +198,13 @@ public final class NameServiceCommand implements Callable<Integer> {
     if (cause instanceof ConnectionLostException) {
       client
           .getEphemerals(directory(mode))
-          .whenComplete(
-              (own, again) -> {
-                if (own == null || own.isEmpty()) {
-                  registerLater(client, failures + 1);
-                } else {
-                  printRegistration(own.get(0));
-                }
-              });
+          .whenComplete((own, again) -> {
+            if (own == null || own.isEmpty()) {
+              registerLater(client, failures + 1);
+            } else {
+              printRegistration(own.get(0));
+            }
+          });
     } else if (!(cause instanceof SessionEndedException)) {
       over.completeExceptionally(cause);
     }
@@ -234,13 +231,12 @@ public final class NameServiceCommand implements Callable<Integer> {
   private void follow(ConclaveClient client, Mode side) {
     Cache cache = client.cache(directory(side), Cache.Depth.CHILDREN);
     cache.start().join();
-    cache.onChange(
-        change -> {
-          if (!printing) {
-            printing = true;
-            client.schedule(() -> print(side, cache), COALESCE_FOR);
-          }
-        });
+    cache.onChange(change -> {
+      if (!printing) {
+        printing = true;
+        client.schedule(() -> print(side, cache), COALESCE_FOR);
+      }
+    });
     client.executor().execute(() -> print(side, cache));
   }
 

@@ -46,9 +46,8 @@ public final class SessionOptions {
   public Target withTimeouts(Target target) throws CommandFailure {
     int sessionTimeoutMs = Timeouts.positiveMs("--session-timeout", sessionTimeout);
     long withinMs = Timeouts.ms("--connect-within", connectWithin);
-    return target.with(
-        options ->
-            options.withSessionTimeoutMs(sessionTimeoutMs).withFirstConnectWithinMs(withinMs));
+    return target.with(options ->
+        options.withSessionTimeoutMs(sessionTimeoutMs).withFirstConnectWithinMs(withinMs));
   }
 
   /** Connects to the ensemble. */

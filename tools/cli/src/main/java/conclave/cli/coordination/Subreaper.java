@@ -4,13 +4,13 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import conclave.failover.internal.ProcessMark;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
-import conclave.failover.internal.ProcessMark;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +95,8 @@ final class Subreaper {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment softAndHard = arena.allocate(JAVA_LONG, 2);
       if (call(prlimit, pid, RLIMIT_LOCKS, MemorySegment.NULL, softAndHard) == 0) {
-        MemorySegment changed = arena.allocateFrom(JAVA_LONG, limit, softAndHard.getAtIndex(JAVA_LONG, 1));
+        MemorySegment changed =
+            arena.allocateFrom(JAVA_LONG, limit, softAndHard.getAtIndex(JAVA_LONG, 1));
         call(prlimit, pid, RLIMIT_LOCKS, changed, MemorySegment.NULL);
       }
       return softAndHard.getAtIndex(JAVA_LONG, 0);

@@ -57,16 +57,14 @@ final class Authors {
   List<String> legend() {
     List<String> lines = new ArrayList<>();
     Map<String, List<Long>> byClient = new LinkedHashMap<>();
-    known.forEach(
-        (id, client) ->
-            byClient.computeIfAbsent(client.name(), first -> new ArrayList<>()).add(id));
-    byClient.forEach(
-        (client, ids) -> {
-          String all =
-              ids.stream().map(id -> "0x" + Long.toHexString(id)).collect(Collectors.joining(", "));
-          lines.add(
-              (isForKeys ? "Deleted by %2$s: %1$s." : "Session %s is %s.").formatted(all, client));
-        });
+    known.forEach((id, client) ->
+        byClient.computeIfAbsent(client.name(), first -> new ArrayList<>()).add(id));
+    byClient.forEach((client, ids) -> {
+      String all =
+          ids.stream().map(id -> "0x" + Long.toHexString(id)).collect(Collectors.joining(", "));
+      lines.add(
+          (isForKeys ? "Deleted by %2$s: %1$s." : "Session %s is %s.").formatted(all, client));
+    });
     if (members == null && !isForKeys) {
       lines.add(
           "For a session's user and address, add --server, or see its server's audit log (audit.enable).");

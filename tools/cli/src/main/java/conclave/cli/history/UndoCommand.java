@@ -214,10 +214,8 @@ public final class UndoCommand implements Callable<Integer> {
   }
 
   private <T> LastChange<T> required(Optional<LastChange<T>> found) throws CommandFailure {
-    return found.orElseThrow(
-        () ->
-            new CommandFailure(
-                ExitCode.REFUSED, "The log has no change of " + typed + " to undo."));
+    return found.orElseThrow(() ->
+        new CommandFailure(ExitCode.REFUSED, "The log has no change of " + typed + " to undo."));
   }
 
   /** Prints the last change on standard error, and returns the moment before it. */

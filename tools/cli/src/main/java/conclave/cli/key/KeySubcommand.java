@@ -58,11 +58,10 @@ abstract class KeySubcommand implements Callable<Integer> {
       return servers;
     }
     int timeoutMs = Timeouts.positiveMs("--timeout", timeout);
-    return servers.with(
-        options ->
-            options
-                .withRequestTimeoutMs(timeoutMs)
-                .withConnectTimeoutMs(Math.min(timeoutMs, options.connectTimeoutMs())));
+    return servers.with(options ->
+        options
+            .withRequestTimeoutMs(timeoutMs)
+            .withConnectTimeoutMs(Math.min(timeoutMs, options.connectTimeoutMs())));
   }
 
   static void requireNotNegative(String option, long value) throws CommandFailure {

@@ -51,14 +51,13 @@ public final class BackgroundLog implements AutoCloseable {
     for (Logger logger : context.getLoggerList()) {
       logger
           .iteratorForAppenders()
-          .forEachRemaining(
-              old -> {
-                Appender<ILoggingEvent> next = replaced.computeIfAbsent(old, replacement);
-                if (!next.equals(old)) {
-                  logger.addAppender(next);
-                  logger.detachAppender(old);
-                }
-              });
+          .forEachRemaining(old -> {
+            Appender<ILoggingEvent> next = replaced.computeIfAbsent(old, replacement);
+            if (!next.equals(old)) {
+              logger.addAppender(next);
+              logger.detachAppender(old);
+            }
+          });
     }
   }
 

@@ -40,16 +40,15 @@ abstract class ChangeCommand implements Callable<Integer> {
   /** Makes the changes in their order, up to the first that fails. */
   final int make(List<Change> changes) throws CommandFailure, InterruptedException {
     Duration limit = Duration.ofMillis(Timeouts.positiveMs("--timeout", timeout));
-    return session.run(
-        ensemble -> {
-          for (Change change : changes) {
-            Optional<String> failure = change.make(dryRun ? ensemble.dryRun() : ensemble, limit);
-            if (failure.isPresent()) {
-              throw new CommandFailure(ExitCode.REFUSED, failure.get() + ".");
-            }
-          }
-          System.out.println("The members are " + ensemble.config().members().keySet() + ".");
-        });
+    return session.run(ensemble -> {
+      for (Change change : changes) {
+        Optional<String> failure = change.make(dryRun ? ensemble.dryRun() : ensemble, limit);
+        if (failure.isPresent()) {
+          throw new CommandFailure(ExitCode.REFUSED, failure.get() + ".");
+        }
+      }
+      System.out.println("The members are " + ensemble.config().members().keySet() + ".");
+    });
   }
 
   static EnsembleMember parse(String server) throws CommandFailure {

@@ -70,12 +70,11 @@ final class MemberDrainCommand extends MoveCommand {
         members.controls().stream()
             .filter(each -> each.id() == id)
             .findAny()
-            .orElseThrow(
-                () ->
-                    new CommandFailure(
-                        ExitCode.REFUSED,
-                        "Server %s is skipped, or wasn't found. The members that can be drained are %s."
-                            .formatted(id, before.keySet())));
+            .orElseThrow(() ->
+                new CommandFailure(
+                    ExitCode.REFUSED,
+                    "Server %s is skipped, or wasn't found. The members that can be drained are %s."
+                        .formatted(id, before.keySet())));
     if (duration.isZero()) {
       if (!dryRun) {
         member.drainFor(0);

@@ -90,10 +90,9 @@ final class CertAuthorityCommand extends FolderCommand {
     return Stream.of(AuthorityStep.values())
         .filter(step -> step.word().equals(word))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new CommandFailure(
-                    ExitCode.USAGE, "The steps are trust, clients, members and finish."));
+        .orElseThrow(() ->
+            new CommandFailure(
+                ExitCode.USAGE, "The steps are trust, clients, members and finish."));
   }
 
   private static String instruction(AuthorityStep step) {

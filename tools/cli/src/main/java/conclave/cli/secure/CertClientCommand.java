@@ -118,7 +118,8 @@ final class CertClientCommand extends FolderCommand {
           client.paths().isEmpty()
               ? """
               It has only what ACLs give to x509:CN=%s, and what etcd's user %1$s may do, if one exists. \
-              For more, repeat this command with --path or --prefix."""
+              For more, repeat this command with --path or --prefix.\
+              """
                   .formatted(name)
               : "Subtrees: " + String.join(", ", client.paths()));
       print("ZooKeeper's Java client, with the connection string " + chrooted + ":");

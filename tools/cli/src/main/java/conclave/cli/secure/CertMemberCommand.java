@@ -118,10 +118,8 @@ final class CertMemberCommand extends FolderCommand {
       printWritten(folder);
       print("%s is server %s already, so it needs no \"member add\".".formatted(host, site.id()));
     } else {
-      holder.ifPresent(
-          old ->
-              print(
-                  "%s takes the place of %s. Stop that server first.".formatted(host, old.name())));
+      holder.ifPresent(old ->
+          print("%s takes the place of %s. Stop that server first.".formatted(host, old.name())));
     }
     print("Copy the folder to its host, and start it there:");
     print("  conclave server " + config(folder, site));

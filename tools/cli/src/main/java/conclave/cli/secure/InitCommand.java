@@ -67,9 +67,8 @@ public final class InitCommand extends FolderCommand {
           sites.size(), sites.size() - 1);
     }
     print("Copy each member's folder to its host, and start it there:");
-    sites.forEach(
-        site ->
-            print("  conclave server " + quoted(folder.folderOf(site.name()).resolve("zoo.cfg"))));
+    sites.forEach(site ->
+        print("  conclave server " + quoted(folder.folderOf(site.name()).resolve("zoo.cfg"))));
     printDataDir(shared.dataDir());
     print("Then check the ensemble, and add an application:");
     print("  conclave status --security --profile " + quoted(folder.profile()));

@@ -117,13 +117,12 @@ public final class OneCommand implements Callable<Integer> {
     Target target =
         connection
             .target()
-            .with(
-                options ->
-                    options
-                        .withSessionTimeoutMs(timeoutMs)
-                        .withFirstConnectWithinMs(waitMs)
-                        .withAcceptReadOnly(readOnly)
-                        .withRenewSession(false));
+            .with(options ->
+                options
+                    .withSessionTimeoutMs(timeoutMs)
+                    .withFirstConnectWithinMs(waitMs)
+                    .withAcceptReadOnly(readOnly)
+                    .withRenewSession(false));
     Console console = new PipeConsole(StandardOutput.open(false), System.err);
     Format format = json ? Format.PLAIN_JSON : Format.PLAIN;
     try (Shell shell = new Shell(console, target, commands, format, false)) {

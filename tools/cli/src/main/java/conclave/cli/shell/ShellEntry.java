@@ -131,13 +131,12 @@ public final class ShellEntry implements Callable<Integer> {
     // A script must not continue after its ephemeral znodes were deleted.
     Target target =
         (servers == null ? named : named.at(servers))
-            .with(
-                options ->
-                    options
-                        .withSessionTimeoutMs(timeoutMs)
-                        .withFirstConnectWithinMs(wait ? timeoutMs : 0)
-                        .withAcceptReadOnly(readOnly)
-                        .withRenewSession(interactive));
+            .with(options ->
+                options
+                    .withSessionTimeoutMs(timeoutMs)
+                    .withFirstConnectWithinMs(wait ? timeoutMs : 0)
+                    .withAcceptReadOnly(readOnly)
+                    .withRenewSession(interactive));
     if (interactive) {
       return Interactive.run(commands, target, format, debug);
     }

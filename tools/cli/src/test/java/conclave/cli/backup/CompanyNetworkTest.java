@@ -47,7 +47,8 @@ class CompanyNetworkTest {
       <AssumeRoleResponse><AssumeRoleResult><Credentials><AccessKeyId>role</AccessKeyId>\
       <SecretAccessKey>secret</SecretAccessKey><SessionToken>token</SessionToken>\
       <Expiration>2099-01-01T00:00:00Z</Expiration></Credentials></AssumeRoleResult>\
-      </AssumeRoleResponse>""";
+      </AssumeRoleResponse>\
+      """;
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Set<String> tunnels = ConcurrentHashMap.newKeySet();
@@ -79,13 +80,12 @@ class CompanyNetworkTest {
     store.start();
     tokens = new TokenEndpoint(dir, keyStore);
     proxy = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"));
-    threads.submit(
-        () -> {
-          while (true) {
-            Socket client = proxy.accept();
-            threads.submit(() -> tunnel(client));
-          }
-        });
+    threads.submit(() -> {
+      while (true) {
+        Socket client = proxy.accept();
+        threads.submit(() -> tunnel(client));
+      }
+    });
   }
 
   @AfterEach

@@ -122,12 +122,11 @@ class TargetOptionsTest {
       SaslOptions two = target("--jaas", write("two", text.formatted("b"))).options().sasl();
 
       assertThat(List.of(one, two))
-          .<Object>extracting(
-              login ->
-                  Configuration.getConfiguration()
-                      .getAppConfigurationEntry(((SaslOptions.Kerberos) login).section())[0]
-                      .getOptions()
-                      .get("principal"))
+          .<Object>extracting(login ->
+              Configuration.getConfiguration()
+                  .getAppConfigurationEntry(((SaslOptions.Kerberos) login).section())[0]
+                  .getOptions()
+                  .get("principal"))
           .containsExactly("a", "b");
     } finally {
       Configuration.setConfiguration(earlier);

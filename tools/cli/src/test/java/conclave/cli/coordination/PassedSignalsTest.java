@@ -38,13 +38,12 @@ final class PassedSignalsTest {
   @Test
   void signalBeforeTheStartPreventsTheCommand() {
     signals.happened("INT");
-    assertThatThrownBy(
-            () ->
-                signals.passTo(
-                    () -> {
-                      throw new AssertionError("the command was started");
-                    },
-                    "conclave lock"))
+    assertThatThrownBy(() ->
+            signals.passTo(
+                () -> {
+                  throw new AssertionError("the command was started");
+                },
+                "conclave lock"))
         .isInstanceOfSatisfying(
             CommandFailure.class,
             failure -> {

@@ -53,11 +53,10 @@ class FullPipeTest {
   private static void awaitElector(FailoverConfig config, ElectorState state) {
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(
-            () -> {
-              NodeStatus status = ClusterStatus.ask(config).rows().get(0).status();
-              return status != null && status.elector() == state;
-            });
+        .until(() -> {
+          NodeStatus status = ClusterStatus.ask(config).rows().get(0).status();
+          return status != null && status.elector() == state;
+        });
   }
 
   private Path config(String servers) throws Exception {

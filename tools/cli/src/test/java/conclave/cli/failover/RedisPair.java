@@ -465,12 +465,11 @@ final class RedisPair implements AutoCloseable {
   private boolean isSafe(Writes.Accepted last) {
     long sinceNanos = System.nanoTime() - TimeUnit.SECONDS.toNanos(1);
     return writes.all().stream()
-        .anyMatch(
-            write ->
-                write.safe()
-                    && write.token() < last.token()
-                    && write.reign().equals(last.reign())
-                    && write.beganNanos() > sinceNanos);
+        .anyMatch(write ->
+            write.safe()
+                && write.token() < last.token()
+                && write.reign().equals(last.reign())
+                && write.beganNanos() > sinceNanos);
   }
 
   private static NodeStatus status(Side side) throws Exception {
@@ -538,17 +537,16 @@ final class RedisPair implements AutoCloseable {
     StringBuilder text = new StringBuilder();
     text.append(
         "\n%-36s %7s %7s %7s\n".formatted("time without an active server", "min", "median", "max"));
-    times.forEach(
-        (fault, list) -> {
-          List<Long> sorted = list.stream().sorted().toList();
-          text.append(
-              "%-36s %7d %7d %7d ms\n"
-                  .formatted(
-                      fault.text,
-                      sorted.get(0),
-                      sorted.get(sorted.size() / 2),
-                      sorted.get(sorted.size() - 1)));
-        });
+    times.forEach((fault, list) -> {
+      List<Long> sorted = list.stream().sorted().toList();
+      text.append(
+          "%-36s %7d %7d %7d ms\n"
+              .formatted(
+                  fault.text,
+                  sorted.get(0),
+                  sorted.get(sorted.size() / 2),
+                  sorted.get(sorted.size() - 1)));
+    });
     long safe = writes.all().stream().filter(Writes.Accepted::safe).count();
     return text.append(
             "%d writes were accepted, %d of them on both servers. All of these were read back, and two servers were never active at once."

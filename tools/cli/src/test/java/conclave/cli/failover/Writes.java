@@ -72,14 +72,13 @@ final class Writes {
 
   /** Adds each reign that accepted writes both before and after this write of another reign. */
   private void findAround(Accepted write, List<String> found) {
-    reigns.forEach(
-        (id, reign) -> {
-          if (!id.equals(write.reign())
-              && reign.firstEndedNanos < write.beganNanos()
-              && write.endedNanos() < reign.lastBeganNanos) {
-            found.add(reign.server + " before and after " + write);
-          }
-        });
+    reigns.forEach((id, reign) -> {
+      if (!id.equals(write.reign())
+          && reign.firstEndedNanos < write.beganNanos()
+          && write.endedNanos() < reign.lastBeganNanos) {
+        found.add(reign.server + " before and after " + write);
+      }
+    });
   }
 
   /** Returns the first write of another reign that began after this time, or null. */

@@ -92,14 +92,13 @@ class FileCommandsTest {
   private int execute(Object command, Object... arguments) {
     captured.reset();
     CommandLine line = new CommandLine(command);
-    line.setExecutionExceptionHandler(
-        (e, failed, parsed) -> {
-          if (e instanceof CommandFailure failure) {
-            System.err.println(failure.text());
-            return failure.exitCode();
-          }
-          throw e;
-        });
+    line.setExecutionExceptionHandler((e, failed, parsed) -> {
+      if (e instanceof CommandFailure failure) {
+        System.err.println(failure.text());
+        return failure.exitCode();
+      }
+      throw e;
+    });
     String[] texts = new String[arguments.length];
     for (int i = 0; i < texts.length; i++) {
       texts[i] = arguments[i].toString();

@@ -49,14 +49,13 @@ class BadInputTest {
     captured.reset();
     CommandLine line = new CommandLine(new ShellEntry("1.2.3"));
     line.setStopAtPositional(true);
-    line.setExecutionExceptionHandler(
-        (e, failed, parsed) -> {
-          if (e instanceof CommandFailure failure) {
-            System.err.println(failure.text());
-            return failure.exitCode();
-          }
-          throw e;
-        });
+    line.setExecutionExceptionHandler((e, failed, parsed) -> {
+      if (e instanceof CommandFailure failure) {
+        System.err.println(failure.text());
+        return failure.exitCode();
+      }
+      throw e;
+    });
     return line.execute(arguments);
   }
 
@@ -103,18 +102,17 @@ class BadInputTest {
   void aServerWithoutAQuorumIsReported() throws Exception {
     try (ServerSocket listening = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       Thread server =
-          new Thread(
-              () -> {
-                try {
-                  while (true) {
-                    Socket client = listening.accept();
-                    assertThat(client.getInputStream().read()).isNotNegative();
-                    client.close();
-                  }
-                } catch (IOException e) {
-                  // The test has ended.
-                }
-              });
+          new Thread(() -> {
+            try {
+              while (true) {
+                Socket client = listening.accept();
+                assertThat(client.getInputStream().read()).isNotNegative();
+                client.close();
+              }
+            } catch (IOException e) {
+              // The test has ended.
+            }
+          });
       server.setDaemon(true);
       server.start();
       String address = "127.0.0.1:" + listening.getLocalPort();

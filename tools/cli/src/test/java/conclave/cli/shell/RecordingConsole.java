@@ -24,10 +24,9 @@ final class RecordingConsole implements Console {
   }
 
   RecordingConsole() {
-    this(
-        command -> {
-          throw new IOException("no programs here");
-        });
+    this(command -> {
+      throw new IOException("no programs here");
+    });
   }
 
   /** Stops the command after this number of output lines. */

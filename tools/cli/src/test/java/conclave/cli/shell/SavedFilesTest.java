@@ -44,11 +44,9 @@ class SavedFilesTest {
         .hasMessageContaining("line 1 contains a no-break space");
     assertThatThrownBy(() -> Credentials.read(save("\u00a0digest:bob:secret", "UTF-8")))
         .hasMessageContaining("no-break space");
-    assertThatThrownBy(
-            () ->
-                new TargetOptions()
-                    .targetWithClientConfiguration(
-                        save("zookeeper.client.secure=true\u00a0", "UTF-8")))
+    assertThatThrownBy(() ->
+            new TargetOptions()
+                .targetWithClientConfiguration(save("zookeeper.client.secure=true\u00a0", "UTF-8")))
         .hasMessageContaining("zookeeper.client.secure contains a no-break space");
   }
 }

@@ -276,11 +276,10 @@ class ShellTest {
     run("create /i 1");
     Thread me = Thread.currentThread();
     CompletableFuture<Void> interrupting =
-        CompletableFuture.runAsync(
-            () -> {
-              awaitPrinted(console, 1);
-              me.interrupt();
-            });
+        CompletableFuture.runAsync(() -> {
+          awaitPrinted(console, 1);
+          me.interrupt();
+        });
     assertThat(shell.execute("watch /i")).isEqualTo(Shell.INTERRUPTED);
     assertThat(console.told()).containsExactly("Interrupted.");
     interrupting.join();
@@ -419,12 +418,11 @@ class ShellTest {
   void anEditConflictKeepsTheText() throws IOException {
     run("create /late 1");
     RecordingConsole other =
-        new RecordingConsole(
-            command -> {
-              run("set /late 2");
-              Files.writeString(Path.of(command.get(command.size() - 1)), "mine");
-              return 0;
-            });
+        new RecordingConsole(command -> {
+          run("set /late 2");
+          Files.writeString(Path.of(command.get(command.size() - 1)), "mine");
+          return 0;
+        });
     try (Shell editor = shell(other, false)) {
       editor.execute("connect " + SERVER.connectString() + chroot);
       assertThat(editor.execute("edit /late")).isEqualTo(ExitCode.REFUSED);

@@ -215,11 +215,10 @@ class TerminalTest {
       tmux.await("(CONNECTED) 0]");
       server.close();
       Awaitility.await()
-          .until(
-              () -> {
-                tmux.keys("Enter");
-                return tmux.screen().contains("(CONNECTING) 0]");
-              });
+          .until(() -> {
+            tmux.keys("Enter");
+            return tmux.screen().contains("(CONNECTING) 0]");
+          });
     }
   }
 

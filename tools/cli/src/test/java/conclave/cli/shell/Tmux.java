@@ -75,12 +75,11 @@ public final class Tmux implements AutoCloseable {
     Awaitility.await("\"" + text + "\" on the screen")
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(50))
-        .conditionEvaluationListener(
-            evaluated -> {
-              if (evaluated.getRemainingTimeInMS() < 500) {
-                System.err.println(String.valueOf(lastScreen));
-              }
-            })
+        .conditionEvaluationListener(evaluated -> {
+          if (evaluated.getRemainingTimeInMS() < 500) {
+            System.err.println(String.valueOf(lastScreen));
+          }
+        })
         .until(() -> look().contains(text));
   }
 

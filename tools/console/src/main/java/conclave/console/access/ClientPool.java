@@ -59,12 +59,9 @@ public final class ClientPool implements AutoCloseable {
           clients.values().stream()
               .filter(shared -> shared.loans == 0)
               .findFirst()
-              .orElseThrow(
-                  () ->
-                      Kind.LIMIT.because(
-                          "The console serves "
-                              + Limits.IDENTITIES
-                              + " different users at a time.")));
+              .orElseThrow(() ->
+                  Kind.LIMIT.because(
+                      "The console serves " + Limits.IDENTITIES + " different users at a time.")));
     }
     Shared shared =
         new Shared(

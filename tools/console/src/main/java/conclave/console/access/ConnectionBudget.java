@@ -51,19 +51,15 @@ public final class ConnectionBudget {
     int count = open.incrementAndGet();
     return servers
         .limit()
-        .thenCompose(
-            limit ->
-                limit.isPresent()
-                    ? within(limit.get(), count, connect)
-                    : unlessLast(count, connect))
-        .whenComplete(
-            (client, failure) -> {
-              if (failure == null) {
-                client.unguarded().onEnd(ended -> release());
-              } else {
-                release();
-              }
-            });
+        .thenCompose(limit ->
+            limit.isPresent() ? within(limit.get(), count, connect) : unlessLast(count, connect))
+        .whenComplete((client, failure) -> {
+          if (failure == null) {
+            client.unguarded().onEnd(ended -> release());
+          } else {
+            release();
+          }
+        });
   }
 
   private void release() {
@@ -99,17 +95,15 @@ public final class ConnectionBudget {
       GuardedClient client, Set<String> before, int count) {
     return servers
         .refusing()
-        .thenCompose(
-            after ->
-                before.containsAll(after)
-                    ? completedFuture(client)
-                    : client
-                        .unguarded()
-                        .closeAsync()
-                        .handle(
-                            (closed, failure) -> {
-                              throw refusal(count - 1);
-                            }));
+        .thenCompose(after ->
+            before.containsAll(after)
+                ? completedFuture(client)
+                : client
+                    .unguarded()
+                    .closeAsync()
+                    .handle((closed, failure) -> {
+                      throw refusal(count - 1);
+                    }));
   }
 
   private static Problem refusal(int connections) {

@@ -60,14 +60,13 @@ final class Connector {
       Credentials credentials, UnaryOperator<ClientOptions> settings) {
     return Target.of(servers.get(), settings.apply(options(credentials)))
         .connect()
-        .handle(
-            (client, failure) -> {
-              if (failure != null) {
-                throw explain(failure);
-              }
-              return new GuardedClient(
-                  client, backend, protections, () -> identify(client, credentials));
-            });
+        .handle((client, failure) -> {
+          if (failure != null) {
+            throw explain(failure);
+          }
+          return new GuardedClient(
+              client, backend, protections, () -> identify(client, credentials));
+        });
   }
 
   private ClientOptions options(Credentials credentials) {
@@ -106,10 +105,9 @@ final class Connector {
   private CompletableFuture<Identities> identify(ConclaveClient client, Credentials credentials) {
     return client
         .whoAmI()
-        .thenCompose(
-            known ->
-                isVisitorSuper(known, credentials)
-                    .thenApply(isSuper -> divide(known, credentials, isSuper)));
+        .thenCompose(known ->
+            isVisitorSuper(known, credentials)
+                .thenApply(isSuper -> divide(known, credentials, isSuper)));
   }
 
   /**

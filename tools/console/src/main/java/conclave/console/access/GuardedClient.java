@@ -104,11 +104,10 @@ public final class GuardedClient {
     return endOfTop < 0
         ? completedFuture(true)
         : protections()
-            .thenCompose(
-                settings ->
-                    settings.contains(Protected.SUBTREES)
-                        ? requireListable(path.substring(0, endOfTop), path)
-                        : completedFuture(true));
+            .thenCompose(settings ->
+                settings.contains(Protected.SUBTREES)
+                    ? requireListable(path.substring(0, endOfTop), path)
+                    : completedFuture(true));
   }
 
   /**
@@ -130,19 +129,18 @@ public final class GuardedClient {
   /** Fails if the servers reserve a change of the znode, and only the console would pass. */
   CompletableFuture<Boolean> requireUnreserved(String path, int permission) {
     return protections()
-        .thenCompose(
-            settings -> {
-              TreeProtection rules =
-                  new TreeProtection(
-                      settings.contains(Protected.ROOT),
-                      settings.contains(Protected.SNAPSHOTS),
-                      settings.contains(Protected.SUBTREES));
-              boolean isReserved =
-                  permission == Acl.ADMIN
-                      ? rules.reservesAcl(path)
-                      : permission != Acl.READ && rules.reserves(path);
-              return isReserved ? requireAdministrator(path) : completedFuture(true);
-            });
+        .thenCompose(settings -> {
+          TreeProtection rules =
+              new TreeProtection(
+                  settings.contains(Protected.ROOT),
+                  settings.contains(Protected.SNAPSHOTS),
+                  settings.contains(Protected.SUBTREES));
+          boolean isReserved =
+              permission == Acl.ADMIN
+                  ? rules.reservesAcl(path)
+                  : permission != Acl.READ && rules.reserves(path);
+          return isReserved ? requireAdministrator(path) : completedFuture(true);
+        });
   }
 
   private CompletableFuture<Boolean> requireAdministrator(String path) {
@@ -165,49 +163,46 @@ public final class GuardedClient {
    */
   public CompletableFuture<List<Acl>> inheritedAcl(String path) {
     return nearestExisting(Paths.parent(path))
-        .thenCompose(
-            parent ->
-                (parent.equals(Paths.ROOT) ? topAcl() : completedFuture(Acl.OPEN))
-                    .thenCompose(
-                        top -> top.equals(Acl.OPEN) ? aclOfChildren(parent) : completedFuture(top))
-                    .thenCombine(
-                        protections(),
-                        (acl, settings) -> {
-                          // The top znode closes the subtree, until "cert client" gives it out.
-                          boolean isBelowPrivateTop =
-                              settings.contains(Protected.SUBTREES)
-                                  && acl.equals(TopZnodes.ONLY_SUPER_USER)
-                                  && parent.lastIndexOf('/') == 0
-                                  && path.lastIndexOf('/') > 0;
-                          return isBelowPrivateTop ? Acl.OPEN : acl;
-                        }));
+        .thenCompose(parent ->
+            (parent.equals(Paths.ROOT) ? topAcl() : completedFuture(Acl.OPEN))
+                .thenCompose(
+                    top -> top.equals(Acl.OPEN) ? aclOfChildren(parent) : completedFuture(top))
+                .thenCombine(
+                    protections(),
+                    (acl, settings) -> {
+                      // The top znode closes the subtree, until "cert client" gives it out.
+                      boolean isBelowPrivateTop =
+                          settings.contains(Protected.SUBTREES)
+                              && acl.equals(TopZnodes.ONLY_SUPER_USER)
+                              && parent.lastIndexOf('/') == 0
+                              && path.lastIndexOf('/') > 0;
+                      return isBelowPrivateTop ? Acl.OPEN : acl;
+                    }));
   }
 
   private CompletableFuture<List<Acl>> aclOfChildren(String parent) {
     return require(parent, Acl.READ | Acl.ADMIN)
         // A child of a lock's parent must not be deleted with it.
         .thenApply(Acl::permanent)
-        .thenCompose(
-            acl ->
-                acl.equals(Acl.OPEN)
-                        || parent.equals(Paths.ROOT) && AclRules.permits(acl, Acl.CREATE, List.of())
-                    ? completedFuture(Acl.OPEN)
-                    : identities().thenApply(ids -> ids.unmask(acl, parent)));
+        .thenCompose(acl ->
+            acl.equals(Acl.OPEN)
+                    || parent.equals(Paths.ROOT) && AclRules.permits(acl, Acl.CREATE, List.of())
+                ? completedFuture(Acl.OPEN)
+                : identities().thenApply(ids -> ids.unmask(acl, parent)));
   }
 
   /** Returns the ACL for a new child of the root: the private one with {@code protect.root}. */
   public CompletableFuture<List<Acl>> topAcl() {
     return protections()
-        .thenCompose(
-            settings ->
-                settings.contains(Protected.ROOT)
-                    ? acl(Paths.ROOT)
-                        .thenCombine(
-                            identities(),
-                            // The settings may be only assumed; if they apply, others are refused.
-                            (root, ids) ->
-                                ids.isAdministrator(root) ? TopZnodes.privateAcl(root) : Acl.OPEN)
-                    : completedFuture(Acl.OPEN));
+        .thenCompose(settings ->
+            settings.contains(Protected.ROOT)
+                ? acl(Paths.ROOT)
+                    .thenCombine(
+                        identities(),
+                        // The settings may be only assumed; if they apply, others are refused.
+                        (root, ids) ->
+                            ids.isAdministrator(root) ? TopZnodes.privateAcl(root) : Acl.OPEN)
+                : completedFuture(Acl.OPEN));
   }
 
   CompletableFuture<List<Acl>> require(String path, List<Acl> acl, int permissions) {
@@ -215,13 +210,12 @@ public final class GuardedClient {
       return completedFuture(acl);
     }
     return identities()
-        .thenApply(
-            ids -> {
-              if (!ids.maySend(acl, permissions)) {
-                throw Problem.of(ErrorCode.NO_AUTH, path);
-              }
-              return acl;
-            });
+        .thenApply(ids -> {
+          if (!ids.maySend(acl, permissions)) {
+            throw Problem.of(ErrorCode.NO_AUTH, path);
+          }
+          return acl;
+        });
   }
 
   /** Like {@link #require} for each permission, but also fails where the server would refuse. */
@@ -252,14 +246,13 @@ public final class GuardedClient {
   /** Reads all names at one moment, after it has reserved their memory. */
   public CompletableFuture<List<String>> children(String path, CallMemory memory) {
     return firstPage(path, Limits.PAGE_ITEMS)
-        .thenCompose(
-            first -> {
-              // The reply's frame, the names, and their sorted copies.
-              memory.reserve(3 * bytesOfAllNames(first));
-              return first.hasMore()
-                  ? checked(path, client.getChildren(path)).thenApply(Children::names)
-                  : completedFuture(first.names());
-            });
+        .thenCompose(first -> {
+          // The reply's frame, the names, and their sorted copies.
+          memory.reserve(3 * bytesOfAllNames(first));
+          return first.hasMore()
+              ? checked(path, client.getChildren(path)).thenApply(Children::names)
+              : completedFuture(first.names());
+        });
   }
 
   /**
@@ -289,13 +282,11 @@ public final class GuardedClient {
   /** Reads an ACL. As on a server, only a visitor who may change it sees its password hashes. */
   public CompletableFuture<List<Acl>> acl(String path) {
     return require(path, Acl.READ | Acl.ADMIN)
-        .thenCompose(
-            acl ->
-                acl.equals(Acl.OPEN)
-                    ? completedFuture(acl)
-                    : identities()
-                        .thenApply(
-                            ids -> ids.maySend(acl, Acl.ADMIN) ? acl : Acls.withoutHashes(acl)));
+        .thenCompose(acl ->
+            acl.equals(Acl.OPEN)
+                ? completedFuture(acl)
+                : identities()
+                    .thenApply(ids -> ids.maySend(acl, Acl.ADMIN) ? acl : Acls.withoutHashes(acl)));
   }
 
   /** Whether a znode exists, which servers reveal to every client. True for a closed path. */

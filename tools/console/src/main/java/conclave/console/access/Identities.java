@@ -62,12 +62,11 @@ public record Identities(List<Id> visitor, List<Id> console) {
             visitor.stream()
                 .filter(own -> Acls.withoutHash(own).equals(entry.id()))
                 .findFirst()
-                .orElseThrow(
-                    () ->
-                        Kind.INVALID_ACL.because(
-                            "The ACL of "
-                                + path
-                                + " can't be copied, because its password hashes are hidden from you. Give an ACL."));
+                .orElseThrow(() ->
+                    Kind.INVALID_ACL.because(
+                        "The ACL of "
+                            + path
+                            + " can't be copied, because its password hashes are hidden from you. Give an ACL."));
       }
       whole.add(new Acl(entry.perms(), id));
     }

@@ -143,17 +143,16 @@ public final class Visitors implements AutoCloseable {
                 options
                     .withRenewSession(false)
                     .withSessionTimeoutMs(Math.max(ttlMs, LEAST_TIMEOUT_MS)))
-        .handle(
-            (client, failure) -> {
-              if (failure != null) {
-                freeSessions.release();
-                throw Problem.of(failure);
-              }
-              HttpSession session = new HttpSession(client, credentials, ttlMs);
-              sessions.put(session.token(), session);
-              client.unguarded().onEnd(ended -> forget(session));
-              return session;
-            });
+        .handle((client, failure) -> {
+          if (failure != null) {
+            freeSessions.release();
+            throw Problem.of(failure);
+          }
+          HttpSession session = new HttpSession(client, credentials, ttlMs);
+          sessions.put(session.token(), session);
+          client.unguarded().onEnd(ended -> forget(session));
+          return session;
+        });
   }
 
   private void forget(HttpSession session) {

@@ -67,23 +67,17 @@ public final class ClaimApi {
     CompletableFuture<Void> disconnection = call.disconnection();
     return requireEntry(call, session, call.path())
         .thenCompose(permitted -> change(session, claims -> claims.verify(call.path()::equals)))
-        .thenCompose(
-            verified ->
-                change(
-                    session,
-                    claims ->
-                        until(disconnection, claims.lock(call.path(), mode, call.body(), wait))))
-        .thenApply(
-            held ->
-                granted(
-                    call,
-                    session,
-                    held.orElseThrow(
-                        () ->
-                            Kind.LOCKED.because(
-                                "Another session holds "
-                                    + call.path()
-                                    + ". To wait, set waitMs."))));
+        .thenCompose(verified ->
+            change(
+                session,
+                claims -> until(disconnection, claims.lock(call.path(), mode, call.body(), wait))))
+        .thenApply(held ->
+            granted(
+                call,
+                session,
+                held.orElseThrow(() ->
+                    Kind.LOCKED.because(
+                        "Another session holds " + call.path() + ". To wait, set waitMs."))));
   }
 
   private static Page granted(Call call, HttpSession session, Held held) {
@@ -100,22 +94,20 @@ public final class ClaimApi {
     CompletableFuture<Void> disconnection = call.disconnection();
     return requireEntry(call, session, call.path())
         .thenCompose(permitted -> change(session, claims -> claims.verify(call.path()::equals)))
-        .thenCompose(
-            verified ->
-                change(
-                    session,
-                    claims ->
-                        until(disconnection, claims.campaign(call.path(), name))
-                            .completeOnTimeout(null, waitMs, TimeUnit.MILLISECONDS)))
-        .thenApply(
-            term ->
-                Replies.object(
-                    "isLeader",
-                    term != null,
-                    "fencingToken",
-                    term == null ? null : Long.toString(term.token()),
-                    "certainForMs",
-                    session.certainForMs()));
+        .thenCompose(verified ->
+            change(
+                session,
+                claims ->
+                    until(disconnection, claims.campaign(call.path(), name))
+                        .completeOnTimeout(null, waitMs, TimeUnit.MILLISECONDS)))
+        .thenApply(term ->
+            Replies.object(
+                "isLeader",
+                term != null,
+                "fencingToken",
+                term == null ? null : Long.toString(term.token()),
+                "certainForMs",
+                session.certainForMs()));
   }
 
   private CompletableFuture<Page> register(Call call) {
@@ -126,23 +118,21 @@ public final class ClaimApi {
     List<Acl> given = ZnodeJson.aclInQuery(call);
     return requireEntry(call, session, Paths.parent(path))
         .thenCompose(permitted -> Problem.tolerating(session.client().stat(path), Kind.NO_NODE))
-        .thenCompose(
-            existing -> {
-              if (existing.filter(stat -> stat.ephemeralOwner() != session.id()).isPresent()) {
-                throw Problem.of(ErrorCode.NODE_EXISTS, path);
-              }
-              return given.isEmpty()
-                  ? session.client().inheritedAcl(path)
-                  : session.client().identities().thenApply(ids -> ids.expand(given, path));
-            })
-        .thenCompose(
-            acl ->
-                change(
-                    session,
-                    claims ->
-                        claims
-                            .register(path, instance, acl)
-                            .orTimeout(Limits.REQUEST_MS, TimeUnit.MILLISECONDS)))
+        .thenCompose(existing -> {
+          if (existing.filter(stat -> stat.ephemeralOwner() != session.id()).isPresent()) {
+            throw Problem.of(ErrorCode.NODE_EXISTS, path);
+          }
+          return given.isEmpty()
+              ? session.client().inheritedAcl(path)
+              : session.client().identities().thenApply(ids -> ids.expand(given, path));
+        })
+        .thenCompose(acl ->
+            change(
+                session,
+                claims ->
+                    claims
+                        .register(path, instance, acl)
+                        .orTimeout(Limits.REQUEST_MS, TimeUnit.MILLISECONDS)))
         .thenApply(registered -> Replies.NO_CONTENT);
   }
 
@@ -185,22 +175,20 @@ public final class ClaimApi {
             synced -> requireEntry(client, container, List.of(Acl.READ, Acl.CREATE, Acl.DELETE)))
         .thenCompose(permitted -> client.exists(top))
         .thenCompose(exists -> exists ? completedFuture(Acl.OPEN) : client.topAcl())
-        .thenCompose(
-            acl ->
-                // The recipe would create it with the open ACL.
-                acl.equals(Acl.OPEN)
-                    ? completedFuture(null)
-                    : client.unguarded().create(top, null, CreateMode.PERSISTENT, acl));
+        .thenCompose(acl ->
+            // The recipe would create it with the open ACL.
+            acl.equals(Acl.OPEN)
+                ? completedFuture(null)
+                : client.unguarded().create(top, null, CreateMode.PERSISTENT, acl));
   }
 
   private static CompletableFuture<Boolean> requireEntry(
       GuardedClient client, String path, List<Integer> permissions) {
     return Problem.tolerating(client.requireAhead(path, permissions), Kind.NO_NODE)
-        .thenCompose(
-            found ->
-                found.isPresent()
-                    ? completedFuture(true)
-                    : requireEntry(client, Paths.parent(path), List.of(Acl.CREATE)));
+        .thenCompose(found ->
+            found.isPresent()
+                ? completedFuture(true)
+                : requireEntry(client, Paths.parent(path), List.of(Acl.CREATE)));
   }
 
   private <T> CompletableFuture<T> change(
@@ -208,16 +196,15 @@ public final class ClaimApi {
     return CompletableFuture.supplyAsync(
             () -> step.apply(claims(session)), session.client().unguarded().executor())
         .thenCompose(result -> result)
-        .exceptionally(
-            failure -> {
-              Throwable cause = ConclaveException.causeOf(failure);
-              if (cause instanceof SessionEndedException) {
-                throw Kind.SESSION_ENDED.because("Its locks are lost.");
-              }
-              throw cause instanceof TimeoutException
-                  ? Problem.unknownOutcome(cause)
-                  : Problem.ofWrite(cause);
-            });
+        .exceptionally(failure -> {
+          Throwable cause = ConclaveException.causeOf(failure);
+          if (cause instanceof SessionEndedException) {
+            throw Kind.SESSION_ENDED.because("Its locks are lost.");
+          }
+          throw cause instanceof TimeoutException
+              ? Problem.unknownOutcome(cause)
+              : Problem.ofWrite(cause);
+        });
   }
 
   private Claims claims(HttpSession session) {

@@ -126,17 +126,15 @@ final class Claims {
       String path, LockMode mode, byte[] owner, Duration wait) {
     CompletableFuture<Optional<Held>> attempt = recipe(path, mode, owner).tryAcquire(wait);
     CompletableFuture<Optional<Held>> checked =
-        attempt.thenCompose(
-            held ->
-                held.isEmpty()
-                    ? completedFuture(held)
-                    : requireOneRecipe(path, mode).thenApply(alone -> held));
-    checked.whenComplete(
-        (result, failure) -> {
-          if (failure != null && !attempt.cancel(false)) {
-            attempt.thenAccept(held -> held.ifPresent(Held::release));
-          }
-        });
+        attempt.thenCompose(held ->
+            held.isEmpty()
+                ? completedFuture(held)
+                : requireOneRecipe(path, mode).thenApply(alone -> held));
+    checked.whenComplete((result, failure) -> {
+      if (failure != null && !attempt.cancel(false)) {
+        attempt.thenAccept(held -> held.ifPresent(Held::release));
+      }
+    });
     return checked;
   }
 
@@ -148,15 +146,14 @@ final class Claims {
     boolean isReadWrite = mode != LockMode.EXCLUSIVE;
     return client
         .getChildren(path)
-        .thenAccept(
-            children -> {
-              if (Contender.inOrder(children.orThrow().names()).stream().anyMatch(mode::ignores)) {
-                throw Kind.CONFLICT.because(
-                    isReadWrite
-                        ? path + " is in use as a plain lock. Omit mode."
-                        : path + " is in use as a read-write lock. Set mode to read or write.");
-              }
-            });
+        .thenAccept(children -> {
+          if (Contender.inOrder(children.orThrow().names()).stream().anyMatch(mode::ignores)) {
+            throw Kind.CONFLICT.because(
+                isReadWrite
+                    ? path + " is in use as a plain lock. Omit mode."
+                    : path + " is in use as a read-write lock. Set mode to read or write.");
+          }
+        });
   }
 
   private Lock recipe(String path, LockMode mode, byte[] owner) {
@@ -179,16 +176,15 @@ final class Claims {
     LeaderLatch latch = claim(candidacies, path, () -> new LeaderLatch(client, path, name));
     terms.remove(path);
     CompletableFuture<Held> elected = latch.elected();
-    elected.whenComplete(
-        (term, failure) -> {
-          if (term != null) {
-            terms.put(path, term);
-          } else if (failure != null
-              && ConclaveException.causeOf(failure) instanceof RefusedException
-              && candidacies.remove(path, latch)) {
-            latch.resign();
-          }
-        });
+    elected.whenComplete((term, failure) -> {
+      if (term != null) {
+        terms.put(path, term);
+      } else if (failure != null
+          && ConclaveException.causeOf(failure) instanceof RefusedException
+          && candidacies.remove(path, latch)) {
+        latch.resign();
+      }
+    });
     latch.start();
     return elected;
   }

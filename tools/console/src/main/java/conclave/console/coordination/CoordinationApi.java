@@ -83,10 +83,9 @@ public record CoordinationApi(Visitors visitors, EphemeralPaths ephemerals) {
     String scope = top.equals(Paths.ROOT) ? top : grandparent(top);
     return Recipe.of(ephemerals.stream().filter(path -> TreePaths.contains(scope, path)).toList())
         .stream()
-        .filter(
-            recipe ->
-                recipe.path().equals(top)
-                    || recipe.znodes().stream().anyMatch(path -> TreePaths.contains(top, path)))
+        .filter(recipe ->
+            recipe.path().equals(top)
+                || recipe.znodes().stream().anyMatch(path -> TreePaths.contains(top, path)))
         .toList();
   }
 

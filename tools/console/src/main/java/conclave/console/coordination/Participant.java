@@ -43,18 +43,15 @@ record Participant(String path, Stat stat, byte[] data) {
     return GuardedClient.ifVisible(
         client
             .stat(path)
-            .thenCompose(
-                stat -> {
-                  if (stat.dataLength() == 0 || stat.dataLength() > MOST_READ_BYTES) {
-                    return completedFuture(new Node(null, stat));
-                  }
-                  memory.reserve(2L * stat.dataLength());
-                  return client.node(path);
-                })
-            .thenApply(
-                node ->
-                    new Participant(
-                        path, node.stat(), requireNonNullElse(node.data(), new byte[0]))));
+            .thenCompose(stat -> {
+              if (stat.dataLength() == 0 || stat.dataLength() > MOST_READ_BYTES) {
+                return completedFuture(new Node(null, stat));
+              }
+              memory.reserve(2L * stat.dataLength());
+              return client.node(path);
+            })
+            .thenApply(node ->
+                new Participant(path, node.stat(), requireNonNullElse(node.data(), new byte[0]))));
   }
 
   String name() {

@@ -80,10 +80,8 @@ public record RecipeApi(Visitors visitors) {
     return Replies.object(
         "recipes",
         found.entrySet().stream()
-            .map(
-                each ->
-                    describe(
-                        client, call.memory(), each.getKey(), each.getValue(), ENTRIES_IN_SEARCH))
+            .map(each ->
+                describe(client, call.memory(), each.getKey(), each.getValue(), ENTRIES_IN_SEARCH))
             .toList(),
         "next",
         next);

@@ -92,10 +92,8 @@ record RecipeReader(GuardedClient client, CallMemory memory, int limit) {
     int total = recipe.znodes().size() - (read.size() - members.size());
     Optional<Role> role =
         members.stream()
-            .flatMap(
-                each ->
-                    Role.byPath(each.path()).stream()
-                        .filter(known -> known.identify(each).isPresent()))
+            .flatMap(each ->
+                Role.byPath(each.path()).stream().filter(known -> known.identify(each).isPresent()))
             .findFirst();
     if (role.isPresent()) {
       Role known = role.get();

@@ -30,13 +30,12 @@ public record SessionApi(Visitors visitors, ClaimApi claims) {
     int ttlMs = (int) call.query().number("ttlMs", 30_000, 1_000, 3_600_000);
     return visitors
         .openSession(visitors.credentials(call), ttlMs)
-        .thenApply(
-            session -> {
-              call.audit().setSession(session.id());
-              return call.prefers("text/plain")
-                  ? Page.plain(201, session.token() + "\n")
-                  : describe(201, session, Losses.NONE);
-            });
+        .thenApply(session -> {
+          call.audit().setSession(session.id());
+          return call.prefers("text/plain")
+              ? Page.plain(201, session.token() + "\n")
+              : describe(201, session, Losses.NONE);
+        });
   }
 
   /** Only an answer of the leader proves that the servers still know the session. */

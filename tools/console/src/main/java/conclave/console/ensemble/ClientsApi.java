@@ -96,12 +96,11 @@ public final class ClientsApi {
         Stream.concat(census.connections.keySet().stream(), census.ephemerals.keySet().stream())
             .distinct()
             .filter(id -> ids.isEmpty() || ids.contains(Replies.hex(id)))
-            .filter(
-                id ->
-                    match.isIn(
-                        Replies.hex(id)
-                            + " "
-                            + census.connection(id).map(Connection::address).orElse("")))
+            .filter(id ->
+                match.isIn(
+                    Replies.hex(id)
+                        + " "
+                        + census.connection(id).map(Connection::address).orElse("")))
             .sorted(
                 Comparator.comparingLong(
                     id -> -census.connection(id).map(Connection::requests).orElse(0L)))
@@ -139,10 +138,9 @@ public final class ClientsApi {
             .filter(Paths::isValid)
             .sorted()
             .limit(Limits.PAGE_ITEMS)
-            .map(
-                path ->
-                    GuardedClient.ifVisible(
-                        client.requireListable(Paths.ROOT, path).thenApply(exists -> path)))
+            .map(path ->
+                GuardedClient.ifVisible(
+                    client.requireListable(Paths.ROOT, path).thenApply(exists -> path)))
             .toList();
     return checks.stream().flatMap(check -> check.join().stream()).toList();
   }

@@ -17,11 +17,10 @@ record MemberGrowth(@Nullable QueriedServer before, QueriedServer now) {
   long of(Figure... counters) {
     return known(
         Stream.of(counters)
-            .mapToLong(
-                counter ->
-                    before == null || before.figure(counter) < 0
-                        ? -1
-                        : now.figure(counter) - before.figure(counter)));
+            .mapToLong(counter ->
+                before == null || before.figure(counter) < 0
+                    ? -1
+                    : now.figure(counter) - before.figure(counter)));
   }
 
   static long sum(List<MemberGrowth> members, Figure... counters) {

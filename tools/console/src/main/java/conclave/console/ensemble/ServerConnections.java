@@ -47,11 +47,8 @@ public final class ServerConnections implements ConnectionBudget.Servers {
 
   private CompletableFuture<Optional<Integer>> ask() {
     return members
-        .first(
-            member ->
-                members
-                    .clientsOf(member, members.target(), CallMemory.unlimited())
-                    .connectionLimit())
+        .first(member ->
+            members.clientsOf(member, members.target(), CallMemory.unlimited()).connectionLimit())
         .exceptionally(failure -> Optional.empty());
   }
 

@@ -113,24 +113,22 @@ public final class EventApi {
       closed.thenRun(loan.release());
       watchedPaths += topic.paths().size();
       watching = loan.client().thenCompose(this::watch);
-      watching.whenComplete(
-          (client, failure) -> {
-            if (failure != null) {
-              onLoop(this::close);
-            }
-          });
+      watching.whenComplete((client, failure) -> {
+        if (failure != null) {
+          onLoop(this::close);
+        }
+      });
     }
 
     private CompletableFuture<GuardedClient> watch(GuardedClient client) {
       VisibleChanges changes = new VisibleChanges(client, topic.paths(), this);
       return CompletableFuture.allOf(
               topic.paths().stream()
-                  .map(
-                      path ->
-                          client
-                              .unguarded()
-                              .addWatch(path, topic.mode(), changes)
-                              .thenAccept(this::keep))
+                  .map(path ->
+                      client
+                          .unguarded()
+                          .addWatch(path, topic.mode(), changes)
+                          .thenAccept(this::keep))
                   .toArray(CompletableFuture<?>[]::new))
           .thenApply(set -> closeWithConnection(client));
     }
@@ -140,12 +138,11 @@ public final class EventApi {
       keep(
           client
               .unguarded()
-              .onSession(
-                  event -> {
-                    if (!event.state().isConnected()) {
-                      onLoop(this::close);
-                    }
-                  }));
+              .onSession(event -> {
+                if (!event.state().isConnected()) {
+                  onLoop(this::close);
+                }
+              }));
       return client;
     }
 

@@ -61,10 +61,9 @@ final class VisibleChanges implements WatchListener {
   /** A deleted znode has no ACL, but a visitor who can list its parent could see its name. */
   private CompletableFuture<Visibility> visibility(String path) {
     return Problem.tolerating(client.require(path, Acl.READ), Kind.NO_NODE)
-        .thenCompose(
-            own ->
-                client.requireListable(
-                    own.isPresent() ? watchedAbove(path) : watchedAbove(Paths.parent(path)), path))
+        .thenCompose(own ->
+            client.requireListable(
+                own.isPresent() ? watchedAbove(path) : watchedAbove(Paths.parent(path)), path))
         .handleAsync(
             (isListable, failure) -> {
               if (failure == null) {

@@ -59,10 +59,9 @@ public final class Gateway {
   /** Returns a client for one request. */
   public KeyClient keys(Call call) {
     return admit(call)
-        .orElseThrow(
-            () ->
-                Kind.UNAUTHENTICATED.because(
-                    "With protect.keys, keys need a user of etcd, and its users aren't enabled. Log in as the super user, at a console with the administrator's certificate."));
+        .orElseThrow(() ->
+            Kind.UNAUTHENTICATED.because(
+                "With protect.keys, keys need a user of etcd, and its users aren't enabled. Log in as the super user, at a console with the administrator's certificate."));
   }
 
   private Optional<KeyClient> admit(Call call) {

@@ -47,13 +47,10 @@ record ReadableKeys(List<KeyRange> ranges) {
   /** Returns the readable parts of a range that has an end. */
   List<KeyRange> within(KeyRange wanted) {
     return ranges.stream()
-        .map(
-            range ->
-                new KeyRange(
-                    Arrays.compareUnsigned(range.key(), wanted.key()) > 0
-                        ? range.key()
-                        : wanted.key(),
-                    ENDS.compare(range.end(), wanted.end()) < 0 ? range.end() : wanted.end()))
+        .map(range ->
+            new KeyRange(
+                Arrays.compareUnsigned(range.key(), wanted.key()) > 0 ? range.key() : wanted.key(),
+                ENDS.compare(range.end(), wanted.end()) < 0 ? range.end() : wanted.end()))
         .filter(part -> precedes(part.key(), part.end()))
         .toList();
   }

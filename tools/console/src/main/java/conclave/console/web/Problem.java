@@ -162,17 +162,16 @@ public final class Problem extends RuntimeException {
   /** Turns problems of these kinds into an empty result. */
   public static <T> CompletableFuture<Optional<T>> tolerating(
       CompletableFuture<T> result, Kind... kinds) {
-    return result.handle(
-        (value, failure) -> {
-          if (failure == null) {
-            return Optional.of(value);
-          }
-          Problem problem = of(failure);
-          if (!List.of(kinds).contains(problem.kind)) {
-            throw problem;
-          }
-          return Optional.empty();
-        });
+    return result.handle((value, failure) -> {
+      if (failure == null) {
+        return Optional.of(value);
+      }
+      Problem problem = of(failure);
+      if (!List.of(kinds).contains(problem.kind)) {
+        throw problem;
+      }
+      return Optional.empty();
+    });
   }
 
   public Kind kind() {

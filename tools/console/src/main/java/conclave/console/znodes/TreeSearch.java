@@ -28,10 +28,8 @@ public final class TreeSearch {
       walk.resumeAfter(after);
     }
     long startNanos = System.nanoTime();
-    return walk.visitWhile(
-        visit ->
-            visitor.test(visit)
-                && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos)
-                    <= Limits.SEARCH_MS);
+    return walk.visitWhile(visit ->
+        visitor.test(visit)
+            && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos) <= Limits.SEARCH_MS);
   }
 }

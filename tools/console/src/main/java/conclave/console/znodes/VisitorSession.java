@@ -101,11 +101,10 @@ public final class VisitorSession implements TreeSession {
   @Override
   public CompletableFuture<Optional<Znode>> find(String path) {
     return unless(guarded.requireReach(path), ErrorCode.NO_AUTH)
-        .thenCompose(
-            reached ->
-                reached.isPresent()
-                    ? TreeSession.super.find(path)
-                    : completedFuture(Optional.of(Znode.withoutData(path, List.of(), null))));
+        .thenCompose(reached ->
+            reached.isPresent()
+                ? TreeSession.super.find(path)
+                : completedFuture(Optional.of(Znode.withoutData(path, List.of(), null))));
   }
 
   @Override

@@ -17,9 +17,8 @@ public record WithdrawalCheck(Function<Call, Target> targets) {
   /** Adds notes, and fails if a member would admit such an application again. Blocks. */
   public void require(Call call, Plan plan, Consumer<String> notes) {
     WithdrawnInPlan.check(plan, targets.apply(call), notes)
-        .ifPresent(
-            refusal -> {
-              throw Kind.FORBIDDEN.because(refusal);
-            });
+        .ifPresent(refusal -> {
+          throw Kind.FORBIDDEN.because(refusal);
+        });
   }
 }

@@ -67,12 +67,10 @@ public final class ZnodeApi {
     boolean isRaw = call.isSet("raw") || call.prefers(Replies.BYTES);
     return forRead(visitors, call)
         .thenCompose(client -> client.node(path))
-        .thenApply(
-            node -> {
-              call.memory()
-                  .reserve((isRaw ? 1L : CallMemory.JSON_COPIES) * node.stat().dataLength());
-              return tagged(isRaw ? raw(call, node) : json(path, node), node.stat());
-            });
+        .thenApply(node -> {
+          call.memory().reserve((isRaw ? 1L : CallMemory.JSON_COPIES) * node.stat().dataLength());
+          return tagged(isRaw ? raw(call, node) : json(path, node), node.stat());
+        });
   }
 
   /** Only the bytes can be "not modified": a stat also changes with children and the ACL. */

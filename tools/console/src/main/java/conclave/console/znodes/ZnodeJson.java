@@ -59,15 +59,14 @@ public final class ZnodeJson {
 
   public static List<?> acl(List<Acl> acl) {
     return acl.stream()
-        .map(
-            entry ->
-                Json.object(
-                    "scheme",
-                    entry.id().scheme(),
-                    "id",
-                    entry.id().id(),
-                    "permissions",
-                    letters(entry.perms())))
+        .map(entry ->
+            Json.object(
+                "scheme",
+                entry.id().scheme(),
+                "id",
+                entry.id().id(),
+                "permissions",
+                letters(entry.perms())))
         .toList();
   }
 

@@ -220,20 +220,18 @@ public final class ContainerSetup {
     Stream.of(dataDir, logDir)
         .distinct()
         .filter(folder -> mounts.areKnown() && mounts.of(folder) == Mounts.Durability.CONTAINER)
-        .forEach(
-            folder ->
-                LOG.warn(
-                    "No volume holds {}. Its data is lost when this container is removed; mount a volume there.",
-                    folder));
+        .forEach(folder ->
+            LOG.warn(
+                "No volume holds {}. Its data is lost when this container is removed; mount a volume there.",
+                folder));
   }
 
   private void addDefaultClientPort(Map<String, String> settings) {
     boolean isInServerLines =
         Stream.concat(settings.entrySet().stream(), environment.variables().entrySet().stream())
-            .anyMatch(
-                each ->
-                    each.getKey().matches("(server\\.|CONCLAVE_SERVER_)\\d+")
-                        && each.getValue().contains(";"));
+            .anyMatch(each ->
+                each.getKey().matches("(server\\.|CONCLAVE_SERVER_)\\d+")
+                    && each.getValue().contains(";"));
     if (!isInServerLines && effective(settings, Settings.SECURE_CLIENT_PORT.name()) == null) {
       settings.putIfAbsent(Settings.CLIENT_PORT.name(), "2181");
     }

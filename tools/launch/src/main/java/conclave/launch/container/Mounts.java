@@ -54,9 +54,8 @@ record Mounts(Path root, Map<Path, Durability> byPlace) {
   private static String unescaped(String field) {
     return ESCAPE
         .matcher(field)
-        .replaceAll(
-            code ->
-                Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8))));
+        .replaceAll(code ->
+            Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8))));
   }
 
   boolean areKnown() {

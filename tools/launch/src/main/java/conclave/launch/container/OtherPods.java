@@ -34,11 +34,10 @@ record OtherPods(Pod pod, int adminPort, @Nullable PodTools tools) {
     HttpEndpoint admin = Target.of(host).endpoint(URI.create("http://" + host + ":" + adminPort));
     Map<?, ?> details = new HealthProbe("live", TIMEOUT_MS).ask(admin).details().members();
     return Optional.ofNullable(PodState.parse(details))
-        .map(
-            state ->
-                state.hasLeader() && !details.containsKey("ensembleId")
-                    ? state.withData(idAtClientPort(host), 0, 0)
-                    : state);
+        .map(state ->
+            state.hasLeader() && !details.containsKey("ensembleId")
+                ? state.withData(idAtClientPort(host), 0, 0)
+                : state);
   }
 
   /** Version 0.3.0 reports its ensemble id only there. */

@@ -90,19 +90,18 @@ record PodSurvey(Pod pod, PodState own, Map<Integer, PodState> others) {
       return Optional.empty();
     }
     return latest(each -> !each.ensembleId().isEmpty())
-        .flatMap(
-            survivor -> {
-              String id = all().getOrDefault(survivor, own).ensembleId();
-              return hasQuorum(id) ? Optional.empty() : Optional.of(recoveryAdvice(survivor, id));
-            });
+        .flatMap(survivor -> {
+          String id = all().getOrDefault(survivor, own).ensembleId();
+          return hasQuorum(id) ? Optional.empty() : Optional.of(recoveryAdvice(survivor, id));
+        });
   }
 
   private String recoveryAdvice(int survivor, String ensembleId) {
     return """
-        The pods lack the volumes of a majority of the voters of ensemble %s. If these voters are \
-        lost for good or belong to another release, continue with the data of %s: run %s, and \
-        delete all pods.\
-        """
+    The pods lack the volumes of a majority of the voters of ensemble %s. If these voters are \
+    lost for good or belong to another release, continue with the data of %s: run %s, and \
+    delete all pods.\
+    """
         .formatted(
             ensembleId, pod.name(survivor), pod.recoveryCommand(pod.name(survivor), ensembleId));
   }

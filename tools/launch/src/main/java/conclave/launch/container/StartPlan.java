@@ -101,11 +101,10 @@ record StartPlan(Action action, String reason) {
     }
     String id = survey.own().ensembleId();
     List<String> foreign =
-        survey.names(
-            each ->
-                each.standing() == Standing.UNCONFIGURED
-                    ? !id.isEmpty() && !each.ensembleId().isEmpty() && !each.ensembleId().equals(id)
-                    : each.hasData());
+        survey.names(each ->
+            each.standing() == Standing.UNCONFIGURED
+                ? !id.isEmpty() && !each.ensembleId().isEmpty() && !each.ensembleId().equals(id)
+                : each.hasData());
     if (!mayBegin(survey, foreign)) {
       return !survey.silent().isEmpty()
           ? awaitAnswers(survey)
@@ -182,12 +181,11 @@ record StartPlan(Action action, String reason) {
     }
     // A member that doesn't report its id may have the same one, and complete a quorum.
     List<String> foreign =
-        survey.names(
-            each ->
-                !survey.isOfOwnEnsemble(each)
-                    && (!each.ensembleId().isEmpty()
-                        || each.hasLeader()
-                        || each.standing() == Standing.MEMBER));
+        survey.names(each ->
+            !survey.isOfOwnEnsemble(each)
+                && (!each.ensembleId().isEmpty()
+                    || each.hasLeader()
+                    || each.standing() == Standing.MEMBER));
     if (mayBegin(survey, foreign)) {
       return start(Action.RECOVER);
     }

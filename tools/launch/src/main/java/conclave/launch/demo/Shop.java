@@ -64,10 +64,9 @@ public final class Shop {
    */
   public Shop(Target ensemble) throws InterruptedException {
     deploy = named(ensemble, "deploy").connect().join().blocking();
-    SETTINGS.forEach(
-        (name, value) ->
-            deploy.createWithParents(
-                CONFIG + "/" + name, value.getBytes(UTF_8), CreateMode.PERSISTENT));
+    SETTINGS.forEach((name, value) ->
+        deploy.createWithParents(
+            CONFIG + "/" + name, value.getBytes(UTF_8), CreateMode.PERSISTENT));
     for (int id = 1; id <= ensemble.etcd().size(); id++) {
       startWorker(ensemble, "worker-" + id);
       startWriters(ensemble, id);

@@ -101,23 +101,21 @@ final class Arguments {
   private void addVariables(Map<String, String> variables) {
     List<String> unknown = new ArrayList<>();
     new TreeMap<>(variables)
-        .forEach(
-            (variable, text) -> {
-              if (!variable.startsWith("ETCD_") || text.isEmpty()) {
-                return;
-              }
-              String name = variable.substring(5).toLowerCase(Locale.ROOT).replace('_', '-');
-              Flag flag = FlagTable.ALL.find(name);
-              if (flag == null || !Flag.variableFor(name).equals(variable)) {
-                unknown.add(variable);
-                return;
-              }
-              Value earlier = values.putIfAbsent(flag.name(), new Value(text, variable));
-              if (earlier != null) {
-                problems.add(
-                    "%s conflicts with %s; remove one".formatted(variable, earlier.place()));
-              }
-            });
+        .forEach((variable, text) -> {
+          if (!variable.startsWith("ETCD_") || text.isEmpty()) {
+            return;
+          }
+          String name = variable.substring(5).toLowerCase(Locale.ROOT).replace('_', '-');
+          Flag flag = FlagTable.ALL.find(name);
+          if (flag == null || !Flag.variableFor(name).equals(variable)) {
+            unknown.add(variable);
+            return;
+          }
+          Value earlier = values.putIfAbsent(flag.name(), new Value(text, variable));
+          if (earlier != null) {
+            problems.add("%s conflicts with %s; remove one".formatted(variable, earlier.place()));
+          }
+        });
     unknown.remove("ETCD_UNSUPPORTED_ARCH");
     if (!unknown.isEmpty()) {
       warnings.add("These variables name no flag, and are ignored: " + String.join(", ", unknown));
@@ -127,41 +125,39 @@ final class Arguments {
   private void replaceByFile(String file) throws LaunchException {
     values.keySet().removeIf(name -> flag(name).support() != Support.OWN);
     YamlFile.read(file)
-        .forEach(
-            (name, value) -> {
-              Flag flag = FlagTable.ALL.find(name);
-              if (flag == null) {
-                warnings.add(file + ": " + name + " names no flag, and is ignored" + guess(name));
-              } else {
-                values.putIfAbsent(
-                    flag.name(),
-                    new Value(value.toString(), file + ": " + name, YamlFile.digits(value)));
-              }
-            });
+        .forEach((name, value) -> {
+          Flag flag = FlagTable.ALL.find(name);
+          if (flag == null) {
+            warnings.add(file + ": " + name + " names no flag, and is ignored" + guess(name));
+          } else {
+            values.putIfAbsent(
+                flag.name(),
+                new Value(value.toString(), file + ": " + name, YamlFile.digits(value)));
+          }
+        });
   }
 
   private void checkSupport() {
     List<String> withoutEffect = new ArrayList<>();
-    values.forEach(
-        (name, value) -> {
-          Flag flag = flag(name);
-          boolean asksNothing =
-              flag.isBoolean()
-                  ? !isOn(name)
-                  : value.text().isEmpty() || flag.harmless().contains(value.text());
-          if (flag.support() == Support.REFUSED && !asksNothing && hasEffectInEtcd(name)) {
-            // The value may be a secret.
-            problems.add(value.place() + " is not supported: " + flag.note().replace('`', '"'));
-          } else if (asksNothing
-              ? FlagTable.NOTICEABLE_IF_OFF.contains(name) && isGiven(name)
-              : FlagTable.NOTICEABLE.contains(name)) {
-            warnOfNoEffect(value.place(), flag);
-          } else if (flag.support() != Support.HONOURED
-              && flag.support() != Support.OWN
-              && !asksNothing) {
-            withoutEffect.add(name);
-          }
-        });
+    values.forEach((name, value) -> {
+      Flag flag = flag(name);
+      boolean asksNothing =
+          flag.isBoolean()
+              ? !isOn(name)
+              : value.text().isEmpty() || flag.harmless().contains(value.text());
+      if (flag.support() == Support.REFUSED && !asksNothing && hasEffectInEtcd(name)) {
+        // The value may be a secret.
+        problems.add(value.place() + " is not supported: " + flag.note().replace('`', '"'));
+      } else if (asksNothing
+          ? FlagTable.NOTICEABLE_IF_OFF.contains(name) && isGiven(name)
+          : FlagTable.NOTICEABLE.contains(name)) {
+        warnOfNoEffect(value.place(), flag);
+      } else if (flag.support() != Support.HONOURED
+          && flag.support() != Support.OWN
+          && !asksNothing) {
+        withoutEffect.add(name);
+      }
+    });
     if (!withoutEffect.isEmpty()) {
       warnings.add(
           "These flags have no effect in Conclave (docs/reference/commands/etcd.md): "

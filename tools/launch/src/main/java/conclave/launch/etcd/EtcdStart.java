@@ -96,12 +96,11 @@ public final class EtcdStart {
 
   /** Moves the files of a stopped member, and returns the folder that has them. */
   public Path moveLayout() throws LaunchException {
-    return withFiles(
-        () -> {
-          etcdFiles.checkAbsent();
-          restoreMark.checkFinished();
-          return new LayoutMove(directory, disk).run(arguments.text("move-layout").equals("flat"));
-        });
+    return withFiles(() -> {
+      etcdFiles.checkAbsent();
+      restoreMark.checkFinished();
+      return new LayoutMove(directory, disk).run(arguments.text("move-layout").equals("flat"));
+    });
   }
 
   /** What the operator should know about the flags that were read so far. */
@@ -113,12 +112,11 @@ public final class EtcdStart {
   public String configText() throws LaunchException {
     translation.addRest();
     Place place =
-        withFiles(
-            () -> {
-              // An interrupted import has data without a zoo.cfg.
-              Place stored = Files.isDirectory(directory.guard()) ? null : directory.storedPlace();
-              return stored == null ? InitialCluster.forStart(arguments).newPlace() : stored;
-            });
+        withFiles(() -> {
+          // An interrupted import has data without a zoo.cfg.
+          Place stored = Files.isDirectory(directory.guard()) ? null : directory.storedPlace();
+          return stored == null ? InitialCluster.forStart(arguments).newPlace() : stored;
+        });
     configuration.validated(place);
     place.addTo(settings);
     return "# The file myid in dataDir contains "
@@ -216,14 +214,13 @@ public final class EtcdStart {
   public RestoredMember forRestore() throws LaunchException {
     directory.checkHasOneLayout();
     Place place =
-        withFiles(
-            () -> {
-              etcdFiles.checkAbsent();
-              if (!restoreMark.isUnfinished()) {
-                directory.storedPlace();
-              }
-              return InitialCluster.read(arguments).newPlace();
-            });
+        withFiles(() -> {
+          etcdFiles.checkAbsent();
+          if (!restoreMark.isUnfinished()) {
+            directory.storedPlace();
+          }
+          return InitialCluster.read(arguments).newPlace();
+        });
     ServerConfig config = configuration.validated(place);
     return new RestoredMember() {
       @Override

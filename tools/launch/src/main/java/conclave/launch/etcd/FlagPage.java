@@ -29,13 +29,12 @@ public final class FlagPage {
   private static String described(Support support) {
     return "| flag | default | effect |\n|---|---|---|\n"
         + with(support).stream()
-            .map(
-                flag ->
-                    "| %s | %s| %s |\n"
-                        .formatted(
-                            name(flag),
-                            flag.byDefault().isEmpty() ? "" : "`" + flag.byDefault() + "` ",
-                            flag.note()))
+            .map(flag ->
+                "| %s | %s| %s |\n"
+                    .formatted(
+                        name(flag),
+                        flag.byDefault().isEmpty() ? "" : "`" + flag.byDefault() + "` ",
+                        flag.note()))
             .collect(Collectors.joining());
   }
 

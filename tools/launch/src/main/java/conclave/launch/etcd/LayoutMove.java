@@ -40,9 +40,8 @@ record LayoutMove(MemberDirectory directory, Disk disk) {
     List<Path> entries = new ArrayList<>(MemberDirectory.entries(from, OWN_NAMES));
     // With the data in one place and zoo.cfg in the other, a start finds both layouts.
     entries.sort(
-        Comparator.comparing(
-            entry ->
-                entry.endsWith(FileNames.VERSION_DIRECTORY) ? 0 : entry.equals(config) ? 2 : 1));
+        Comparator.comparing(entry ->
+            entry.endsWith(FileNames.VERSION_DIRECTORY) ? 0 : entry.equals(config) ? 2 : 1));
     check(config, entries, to);
     try (Disk.Lock unused = lock()) {
       if (!entries.isEmpty()) {

@@ -130,12 +130,11 @@ record RestoreImport(
   private Place placeIn(RestoredLog log) throws LaunchException {
     List<String> members = new ArrayList<>();
     log.members()
-        .forEach(
-            (id, json) -> {
-              if (Json.parseObject(json).get("peerURLs") instanceof List<?> urls) {
-                urls.forEach(url -> members.add(Long.toHexString(id) + "=" + url));
-              }
-            });
+        .forEach((id, json) -> {
+          if (Json.parseObject(json).get("peerURLs") instanceof List<?> urls) {
+            urls.forEach(url -> members.add(Long.toHexString(id) + "=" + url));
+          }
+        });
     List<String> flags =
         List.of(
             "--name=" + Long.toHexString(log.memberId()),

@@ -253,10 +253,9 @@ public record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Ch
         LaterList.read(
                 new MemberFiles(new RealDisk(), local.options.snapshotDirectory()).laterLists())
             .stream()
-            .filter(
-                each ->
-                    !each.isCoveredBy(survey.configurations().get(0))
-                        && !survey.hasSurvived(each.sid()))
+            .filter(each ->
+                !each.isCoveredBy(survey.configurations().get(0))
+                    && !survey.hasSurvived(each.sid()))
             .toList();
     String advice = LaterList.advice(claims, local.config.ensemble().reconfigEnabled());
     // For a listed voter, the operator's --stopped counts, because any host can claim its id.
@@ -275,11 +274,10 @@ public record Founding(LocalMember local, MemberFinder finder, Dialog dialog, Ch
     if (!claims.isEmpty()) {
       dialog.print(advice);
     }
-    claims.forEach(
-        each ->
-            dialog.print(
-                "Server %s at %s has reported a later list of members. Its later data WILL BE LOST."
-                    .formatted(each.sid(), each.address())));
+    claims.forEach(each ->
+        dialog.print(
+            "Server %s at %s has reported a later list of members. Its later data WILL BE LOST."
+                .formatted(each.sid(), each.address())));
   }
 
   private void printLosses(Survey survey, Survivor source) throws IOException {

@@ -35,11 +35,10 @@ public record JoinToken(
   static List<Long> electors(Membership members, long recovered, LongPredicate hasSurvived)
       throws LaunchException {
     return Electors.choose(members, recovered, hasSurvived)
-        .orElseThrow(
-            () ->
-                Refusals.ofUsage(
-                    "Server %s needs a vote that counts in the new ensemble. Name it as a participant with --members."
-                        .formatted(recovered)));
+        .orElseThrow(() ->
+            Refusals.ofUsage(
+                "Server %s needs a vote that counts in the new ensemble. Name it as a participant with --members."
+                    .formatted(recovered)));
   }
 
   /** Reads lines of {@code zoo.cfg} that are separated by commas. */

@@ -137,10 +137,9 @@ record Survey(long self, List<Membership> configurations, List<Survivor> survivo
           "The survivors belong to different ensembles, so their zxids can't be compared. If one is already recovered, run the command with --join that it has printed. Otherwise choose the data with --use ID.");
     }
     return latest(any -> true)
-        .orElseThrow(
-            () ->
-                Refusals.of(
-                    "No survivor has usable data. Use `conclave restore` with a backup, or begin empty with `conclave reset-member --vote` on each member."));
+        .orElseThrow(() ->
+            Refusals.of(
+                "No survivor has usable data. Use `conclave restore` with a backup, or begin empty with `conclave reset-member --vote` on each member."));
   }
 
   EnsembleMember selfAsVoter() {
@@ -163,11 +162,10 @@ record Survey(long self, List<Membership> configurations, List<Survivor> survivo
     SortedMap<Long, EnsembleMember> members = new TreeMap<>(current.members());
     members
         .keySet()
-        .removeIf(
-            id ->
-                !keepsLost
-                    && !hasSurvived(id)
-                    && (stopped.contains(id) || configurations.get(0).isVoter(id)));
+        .removeIf(id ->
+            !keepsLost
+                && !hasSurvived(id)
+                && (stopped.contains(id) || configurations.get(0).isVoter(id)));
     members.put(self, selfAsVoter());
     return new Membership(
         members.equals(current.members())

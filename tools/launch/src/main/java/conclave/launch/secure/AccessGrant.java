@@ -95,11 +95,9 @@ public final class AccessGrant {
         other.prefixes().stream()
             .filter(
                 its -> prefixes.stream().anyMatch(it -> it.startsWith(its) || its.startsWith(it)))
-            .forEach(
-                its ->
-                    context.warn(
-                        "%s shares keys with %s, which has %s."
-                            .formatted(name, other.name(), its)));
+            .forEach(its ->
+                context.warn(
+                    "%s shares keys with %s, which has %s.".formatted(name, other.name(), its)));
       }
     }
   }

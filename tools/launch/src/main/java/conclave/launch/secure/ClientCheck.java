@@ -44,13 +44,12 @@ record ClientCheck(List<String> obstacles, List<String> unseen, List<String> sil
           ? Optional.empty()
           : Optional.of(
               query.command(commands, "certificates").objects("certificates").stream()
-                  .map(
-                      each ->
-                          new Use(
-                              site.name(),
-                              each.text("subject"),
-                              Instant.ofEpochMilli(each.number("expiry_ms")),
-                              each.isTrue("connected")))
+                  .map(each ->
+                      new Use(
+                          site.name(),
+                          each.text("subject"),
+                          Instant.ofEpochMilli(each.number("expiry_ms")),
+                          each.isTrue("connected")))
                   .toList());
     } catch (IOException refusedOrOlder) {
       return Optional.empty();

@@ -33,41 +33,41 @@ final class ConfigTexts {
     Site.Ports ports = site.ports();
     String address = site.isLocal() ? site.host() : "0.0.0.0";
     return """
-        # Written by "conclave init" or "conclave cert". See docs/operate/security.md.
-        pathsRelativeToFile=true
-        dataDir=%s
-        tickTime=2000
-        initLimit=10
-        syncLimit=5
-        autopurge.purgeInterval=1
-        reconfigEnabled=true
-        standaloneEnabled=false
-        %s
-        %s
-        %s
-        # Clients of ZooKeeper and of etcd need a certificate of the clients' authority.
-        secureClientPort=%s
-        %setcdClientPort=%s
-        etcdClientPortAddress=%s
-        sslEtcd=true
-        ssl.keyStore.location=member.pem
-        ssl.trustStore.location=clients-ca.pem
-        client.certReload=true
-        4lw.commands.whitelist=srvr,mntr,ruok,isro
+    # Written by "conclave init" or "conclave cert". See docs/operate/security.md.
+    pathsRelativeToFile=true
+    dataDir=%s
+    tickTime=2000
+    initLimit=10
+    syncLimit=5
+    autopurge.purgeInterval=1
+    reconfigEnabled=true
+    standaloneEnabled=false
+    %s
+    %s
+    %s
+    # Clients of ZooKeeper and of etcd need a certificate of the clients' authority.
+    secureClientPort=%s
+    %setcdClientPort=%s
+    etcdClientPortAddress=%s
+    sslEtcd=true
+    ssl.keyStore.location=member.pem
+    ssl.trustStore.location=clients-ca.pem
+    client.certReload=true
+    4lw.commands.whitelist=srvr,mntr,ruok,isro
 
-        # The AdminServer answers probes without a login, and commands only for the administrator.
-        admin.serverPort=%s
-        %s
-        # The administrator has the certificate of admin.profile, or the password in admin/password.
-        X509AuthenticationProvider.superUser=CN=%s
-        DigestAuthenticationProvider.superDigest=%s
-        protect.root=true
-        protect.subtrees=true
-        protect.snapshots=true
-        protect.commands=true
-        protect.keys=true
-        %saudit.enable=true
-        """
+    # The AdminServer answers probes without a login, and commands only for the administrator.
+    admin.serverPort=%s
+    %s
+    # The administrator has the certificate of admin.profile, or the password in admin/password.
+    X509AuthenticationProvider.superUser=CN=%s
+    DigestAuthenticationProvider.superDigest=%s
+    protect.root=true
+    protect.subtrees=true
+    protect.snapshots=true
+    protect.commands=true
+    protect.keys=true
+    %saudit.enable=true
+    """
         .formatted(
             site.extras().dataDir().isEmpty() ? "data" : escaped(site.extras().dataDir()),
             site.isObserver() ? "peerType=observer\n" : "",
@@ -104,11 +104,11 @@ final class ConfigTexts {
   /** Returns the properties of ZooKeeper's Java client, which needs absolute paths. */
   static String javaClient(Path folder) {
     return """
-        zookeeper.client.secure=true
-        zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty
-        zookeeper.ssl.keyStore.location=%s
-        zookeeper.ssl.trustStore.location=%s
-        """
+    zookeeper.client.secure=true
+    zookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty
+    zookeeper.ssl.keyStore.location=%s
+    zookeeper.ssl.trustStore.location=%s
+    """
         .formatted(escaped(folder.resolve(CLIENT_KEY)), escaped(folder.resolve(MEMBERS_TRUST)));
   }
 

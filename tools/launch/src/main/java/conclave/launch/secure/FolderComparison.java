@@ -151,10 +151,9 @@ public final class FolderComparison {
   private List<String> namedAt(Issued application, List<String> paths) {
     SubtreeAccess access = new SubtreeAccess(client.blocking(), application.name());
     return paths.stream()
-        .filter(
-            path ->
-                client.blocking().await(client.getAcl(path)).value().orElse(List.of()).stream()
-                    .anyMatch(access::isOwn))
+        .filter(path ->
+            client.blocking().await(client.getAcl(path)).value().orElse(List.of()).stream()
+                .anyMatch(access::isOwn))
         .toList();
   }
 

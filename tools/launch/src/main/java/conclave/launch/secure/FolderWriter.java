@@ -161,13 +161,11 @@ record FolderWriter(Path directory, Register register, OutputFiles files) {
           List.of(text.replaceFirst("(?s)^server=([^\n]*).*", "$1").split(",", -1));
       return text.equals(ConfigTexts.profile(String.join(",", servers), folder))
           && IntStream.range(0, servers.size())
-              .allMatch(
-                  i ->
-                      ensemble.sites().stream()
-                          .anyMatch(
-                              site ->
-                                  site.id() == i + 1L
-                                      && site.clientAddress().toString().equals(servers.get(i))));
+              .allMatch(i ->
+                  ensemble.sites().stream()
+                      .anyMatch(site ->
+                          site.id() == i + 1L
+                              && site.clientAddress().toString().equals(servers.get(i))));
     };
   }
 }

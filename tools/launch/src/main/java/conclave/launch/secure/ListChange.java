@@ -43,10 +43,9 @@ final class ListChange {
     this.ended = stored.beyond(applyTo(stored));
     this.concernsMember =
         folder.issued().stream()
-            .anyMatch(
-                each ->
-                    each.kind() == Issued.Kind.MEMBER
-                        && missing.firstValid(FolderWithdrawals.namesOf(each).get(0)) > 0);
+            .anyMatch(each ->
+                each.kind() == Issued.Kind.MEMBER
+                    && missing.firstValid(FolderWithdrawals.namesOf(each).get(0)) > 0);
     this.members = new MemberEnforcement(target, applyTo(stored));
   }
 
@@ -86,23 +85,18 @@ final class ListChange {
     String verb = isDryRun ? "Would withdraw " : "Withdrew ";
     added
         .certificates()
-        .forEach(
-            (name, entry) ->
-                context.print(
-                    verb
-                        + (entry.isReplaced()
-                            ? "the earlier certificates of "
-                            : "the certificates of ")
-                        + name
-                        + "."));
+        .forEach((name, entry) ->
+            context.print(
+                verb
+                    + (entry.isReplaced() ? "the earlier certificates of " : "the certificates of ")
+                    + name
+                    + "."));
     added.passwords().forEach(digest -> context.print(verb + "a password of the administrator."));
     ended
         .certificates()
         .keySet()
-        .forEach(
-            name ->
-                context.print(
-                    (isDryRun ? "Would end" : "Ended") + " a withdrawal of " + name + "."));
+        .forEach(name ->
+            context.print((isDryRun ? "Would end" : "Ended") + " a withdrawal of " + name + "."));
     if (entries.isEmpty()) {
       return true;
     }

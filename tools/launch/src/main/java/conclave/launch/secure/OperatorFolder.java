@@ -227,18 +227,13 @@ public final class OperatorFolder {
   private void warnOfOtherDataDir(Site site, EnsembleDescription stored) {
     stored
         .site(site.name())
-        .filter(
-            old ->
-                !old.completedBy(stored.shared())
-                    .extras()
-                    .dataDir()
-                    .equals(site.extras().dataDir()))
-        .ifPresent(
-            old ->
-                output()
-                    .warn(
-                        "%s has another dataDir. If it has data, stop it and move that before it uses the new zoo.cfg."
-                            .formatted(site.name())));
+        .filter(old ->
+            !old.completedBy(stored.shared()).extras().dataDir().equals(site.extras().dataDir()))
+        .ifPresent(old ->
+            output()
+                .warn(
+                    "%s has another dataDir. If it has data, stop it and move that before it uses the new zoo.cfg."
+                        .formatted(site.name())));
   }
 
   /** Writes the folder with which a host may copy all data through the quorum ports. */

@@ -251,11 +251,10 @@ public record Revocation(
               .formatted(others));
     } else if (issued.kind() == Issued.Kind.BACKUP
         && recorded.folder().issued().stream()
-            .anyMatch(
-                each ->
-                    each.kind() == Issued.Kind.BACKUP
-                        && !each.isRevoked()
-                        && !each.name().equals(issued.name()))) {
+            .anyMatch(each ->
+                each.kind() == Issued.Kind.BACKUP
+                    && !each.isRevoked()
+                    && !each.name().equals(issued.name()))) {
       context.warn(
           "Every client.pem that 0.4.0 has issued for a backup is refused. If another backup still has one, copy its renewed files now.");
     }

@@ -110,11 +110,8 @@ record SubtreeAccess(BlockingClient administrator, String application) {
   /** Returns the other applications that the ACL of a subtree's top names. */
   List<String> othersAt(String path) {
     return administrator.getAcl(path).stream()
-        .filter(
-            entry ->
-                entry.id().scheme().equals("x509")
-                    && !isOwn(entry)
-                    && !entry.id().equals(OWNER.id()))
+        .filter(entry ->
+            entry.id().scheme().equals("x509") && !isOwn(entry) && !entry.id().equals(OWNER.id()))
         .map(entry -> entry.id().id().replaceFirst("^CN=", ""))
         .toList();
   }
@@ -132,9 +129,8 @@ record SubtreeAccess(BlockingClient administrator, String application) {
 
   private boolean mayRead(List<Acl> acl) {
     return acl.stream()
-        .anyMatch(
-            entry ->
-                (entry.perms() & Acl.READ) != 0 && (isOwn(entry) || entry.id().equals(Id.ANYONE)));
+        .anyMatch(entry ->
+            (entry.perms() & Acl.READ) != 0 && (isOwn(entry) || entry.id().equals(Id.ANYONE)));
   }
 
   private static LaunchException refusal(String reason) {

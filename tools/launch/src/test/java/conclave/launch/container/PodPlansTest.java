@@ -182,9 +182,8 @@ class PodPlansTest {
   void theLatestOfSeveralVolumesWithoutMembersBeginsTheEnsemble() {
     SimulatedRelease release = new SimulatedRelease(3);
     Map.of(1, -3L, 2, -1L, 3, -1L)
-        .forEach(
-            (id, zxid) ->
-                release.volume(id).data = new Data("", zxid, Set.of(), WantedVoters.NONE));
+        .forEach((id, zxid) ->
+            release.volume(id).data = new Data("", zxid, Set.of(), WantedVoters.NONE));
     release.step(1, other -> true);
     release.step(3, other -> true);
     release.step(1, other -> true);

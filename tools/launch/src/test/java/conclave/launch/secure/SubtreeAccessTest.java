@@ -54,11 +54,10 @@ class SubtreeAccessTest {
     server = ConclaveServer.start(ZooCfg.parse(config, Map.of()), fatal);
     target =
         Target.of("127.0.0.1:" + server.clientPort())
-            .with(
-                options ->
-                    options
-                        .withSessionTimeoutMs(40_000)
-                        .withCredentials("digest", LOGIN.getBytes(StandardCharsets.UTF_8)));
+            .with(options ->
+                options
+                    .withSessionTimeoutMs(40_000)
+                    .withCredentials("digest", LOGIN.getBytes(StandardCharsets.UTF_8)));
     client = target.connect().join();
   }
 

@@ -283,17 +283,14 @@ public final class TopCommand implements ShellCommand {
   private static void printTenants(
       Shell shell, Map<HostPort, Sample> before, Map<HostPort, Sample> now) throws Console.Stopped {
     Map<String, TenantLoad> all = new HashMap<>();
-    now.forEach(
-        (server, later) -> {
-          Sample earlier = before.get(server);
-          if (earlier != null && earlier.load != null) {
-            double seconds = Math.max(1e-3, (later.nanos - earlier.nanos) / 1e9);
-            later.tenants.forEach(
-                load ->
-                    all.merge(
-                        load.name(), load.perSecond(earlier.tenants, seconds), TenantLoad::plus));
-          }
-        });
+    now.forEach((server, later) -> {
+      Sample earlier = before.get(server);
+      if (earlier != null && earlier.load != null) {
+        double seconds = Math.max(1e-3, (later.nanos - earlier.nanos) / 1e9);
+        later.tenants.forEach(load ->
+            all.merge(load.name(), load.perSecond(earlier.tenants, seconds), TenantLoad::plus));
+      }
+    });
     if (!shell.json()) {
       shell.print("");
       shell.printStyled(

@@ -274,12 +274,11 @@ public final class Shell implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(new Thread(open::close, "close-session"));
     CountDownLatch expired = new CountDownLatch(1);
     try (Registration waiting =
-        open.onSession(
-            event -> {
-              if (event.state() == SessionState.LOST) {
-                expired.countDown();
-              }
-            })) {
+        open.onSession(event -> {
+          if (event.state() == SessionState.LOST) {
+            expired.countDown();
+          }
+        })) {
       expired.await();
     } catch (InterruptedException e) {
       throw Console.Stopped.byInterrupt();

@@ -45,15 +45,14 @@ public final class Watches {
     synchronized (entries) {
       entries.add(entry);
     }
-    event.whenComplete(
-        (fired, failure) -> {
-          synchronized (entries) {
-            entries.remove(entry);
-          }
-          if (fired != null) {
-            print(fired);
-          }
-        });
+    event.whenComplete((fired, failure) -> {
+      synchronized (entries) {
+        entries.remove(entry);
+      }
+      if (fired != null) {
+        print(fired);
+      }
+    });
   }
 
   /** Adds a persistent watch. */

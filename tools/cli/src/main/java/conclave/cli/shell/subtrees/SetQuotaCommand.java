@@ -125,12 +125,11 @@ public final class SetQuotaCommand implements ShellCommand {
     if (before.was(Refusal.NO_NODE)) {
       shell.await(shell.client().ensurePath(Quota.place(path)));
       shell.ask(client -> client.create(limits, quota.toBytes(), CreateMode.PERSISTENT));
-      shell.ask(
-          client ->
-              client.create(
-                  Quota.statisticsOf(path),
-                  Quota.NO_STATISTICS.getBytes(UTF_8),
-                  CreateMode.PERSISTENT));
+      shell.ask(client ->
+          client.create(
+              Quota.statisticsOf(path),
+              Quota.NO_STATISTICS.getBytes(UTF_8),
+              CreateMode.PERSISTENT));
       warn(shell, path, quota);
       return;
     }

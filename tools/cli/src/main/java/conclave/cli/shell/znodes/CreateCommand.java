@@ -100,11 +100,10 @@ public final class CreateCommand implements ShellCommand {
     List<Acl> permissions =
         given == null ? TopZnodes.defaultAcl(shell.target(), shell.client(), path) : given;
     Created created =
-        shell.ask(
-            client ->
-                timeToLive == null
-                    ? client.create(path, bytes, mode, permissions)
-                    : client.createWithTtl(path, bytes, mode, permissions, timeToLive.toMillis()));
+        shell.ask(client ->
+            timeToLive == null
+                ? client.create(path, bytes, mode, permissions)
+                : client.createWithTtl(path, bytes, mode, permissions, timeToLive.toMillis()));
     if (shell.json()) {
       shell.printJson(
           Json.object("created", created.path(), "stat", StatText.object(created.stat())));

@@ -128,12 +128,11 @@ public final class LsCommand implements ShellCommand {
     }
     return client
         .getChildrenPageAndWatch(path, TreeWalk.PAGE)
-        .thenApply(
-            outcome -> {
-              if (outcome instanceof Outcome.Done<Watched<ChildPage>> done) {
-                shell.watch(path, Watches.Kind.CHILDREN, done.result().event());
-              }
-              return outcome.map(Watched::value);
-            });
+        .thenApply(outcome -> {
+          if (outcome instanceof Outcome.Done<Watched<ChildPage>> done) {
+            shell.watch(path, Watches.Kind.CHILDREN, done.result().event());
+          }
+          return outcome.map(Watched::value);
+        });
   }
 }
