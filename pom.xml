@@ -79,8 +79,8 @@
     <libraries.javadoc.skip>true</libraries.javadoc.skip>
     <!-- The number of JVMs for the tests of a module. More than one where tests wait for processes or timeouts. -->
     <test.forks>1</test.forks>
-    <!-- What "all" means on JDK 25 less "processing", "serial", "this-escape" and "try", by name: so a newer JDK's new warnings don't break the build. -->
-    <javac.lint>auxiliaryclass,cast,dangling-doc-comments,deprecation,dep-ann,divzero,empty,exports,fallthrough,finally,identity,incubating,lossy-conversions,module,opens,options,output-file-clash,overloads,overrides,path,preview,rawtypes,removal,requires-automatic,requires-transitive-automatic,restricted,static,strictfp,text-blocks,unchecked,varargs</javac.lint>
+    <!-- What "all" means on JDK 25 less "processing", "serial", "this-escape" and "try", by name: so a newer JDK's new warnings don't break the build. Error Prone checks the main code for "fallthrough", because protobuf's generated classes would fail. -->
+    <javac.lint>auxiliaryclass,cast,dangling-doc-comments,deprecation,dep-ann,divzero,empty,exports,finally,identity,incubating,lossy-conversions,module,opens,options,output-file-clash,overloads,overrides,path,preview,rawtypes,removal,requires-automatic,requires-transitive-automatic,restricted,static,strictfp,text-blocks,unchecked,varargs</javac.lint>
     <!-- Error Prone's errors and selected warnings fail the build. All other checks are off. -->
     <errorprone.checks>-XepExcludedPaths:.*/generated-sources/.* -XepDisableAllWarnings -XepDisableWarningsInGeneratedCode -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR -Xep:MissingOverride:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:FallThrough:ERROR -Xep:ReferenceEquality:ERROR -Xep:DefaultCharset:ERROR -Xep:CatchAndPrintStackTrace:ERROR -Xep:IntLongMath:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:DoubleCheckedLocking:ERROR -Xep:WaitNotInLoop:ERROR -Xep:ThreadPriorityCheck:ERROR -Xep:Finally:ERROR -Xep:EqualsGetClass:ERROR -Xep:BigDecimalEquals:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:ModifiedButNotUsed:ERROR -Xep:InputStreamSlowMultibyteRead:ERROR -Xep:EmptyCatch:ERROR -Xep:DefaultLocale:ERROR -Xep:StringCaseLocaleUsage:ERROR</errorprone.checks>
     <!-- Every package says @NullMarked in its package-info; then null goes only where @Nullable lets it. -->
@@ -421,7 +421,7 @@
               <configuration>
                 <!-- Tests get javac's lint. Error Prone and NullAway check only the main code. -->
                 <compilerArgs combine.self="override">
-                  <arg>-Xlint:${javac.lint}</arg>
+                  <arg>-Xlint:${javac.lint},fallthrough</arg>
                   <arg>-Werror</arg>
                   <arg>-proc:none</arg>
                 </compilerArgs>

@@ -32,13 +32,6 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <!-- The generated classes fall through. Error Prone checks the others for that. -->
-          <compilerArgs combine.children="append"><arg>-Xlint:-fallthrough</arg></compilerArgs>
-        </configuration>
-      </plugin>
-      <plugin>
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <executions>

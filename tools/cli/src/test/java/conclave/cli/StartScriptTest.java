@@ -306,7 +306,7 @@ class StartScriptTest {
 
   @Test
   void theRehearsalsProfilesDoNotDelayTheOptimizingCompiler() throws Exception {
-    archive(25, Map.of());
+    archive(Map.of());
 
     assertThat(flags(call(Map.of("CONCLAVE_ARCHIVE", "on", "ZK_SERVER_HEAP", "1024"), "server")))
         .containsSubsequence("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining");
