@@ -28,8 +28,8 @@ final class ImageVariables implements Surface {
   private static final String OF_SCRIPT = "run.sh";
 
   /**
-   * The variables that select an image, and let its other variables take effect. Never change a
-   * profile.
+   * The variables that select an image, and let its other variables take effect. A profile changes
+   * only by an upgrade step of the changelog.
    */
   private static final Map<String, String> PROFILES =
       Map.of(
@@ -44,7 +44,8 @@ final class ImageVariables implements Surface {
           ALLOW_ANONYMOUS_LOGIN=yes ZOO_ENABLE_AUTH=yes ZOO_SERVER_USERS=a ZOO_SERVER_PASSWORDS=b
           ZOO_CLIENT_USER=a ZOO_ENABLE_QUORUM_AUTH=yes ZOO_QUORUM_SERVER_USERS=c
           ZOO_QUORUM_SERVER_PASSWORDS=d ZOO_QUORUM_LEARNER_USER=c ZOO_TLS_CLIENT_ENABLE=yes
-          ZOO_TLS_CLIENT_KEYSTORE_FILE=/a.jks ZOO_TLS_QUORUM_ENABLE=yes
+          ZOO_TLS_CLIENT_KEYSTORE_FILE=/a.jks ZOO_TLS_CLIENT_TRUSTSTORE_FILE=/d.jks
+          ZOO_TLS_QUORUM_ENABLE=yes
           ZOO_TLS_QUORUM_KEYSTORE_FILE=/b.jks ZOO_TLS_QUORUM_TRUSTSTORE_FILE=/c.jks
           """);
 

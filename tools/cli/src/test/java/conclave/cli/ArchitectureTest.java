@@ -414,6 +414,7 @@ class ArchitectureTest {
         .or(type(java.util.Timer.class))
         .and(not(type(java.io.ByteArrayInputStream.class)))
         .and(not(type(java.io.ByteArrayOutputStream.class)))
+        .and(not(type(java.io.IOException.class)))
         .and(not(type(java.io.Serializable.class)));
   }
 

@@ -62,13 +62,13 @@ class FirstScreenTest {
         .contains("admin     127.0.0.1, port " + adminPort)
         .containsPattern("etcd      (127.0.0.1,|off, because) port 2379")
         .contains("console   http://127.0.0.1:" + consolePort + "/");
-    assertThat(output).contains("Stopped.").doesNotContain("warning", "made-up", "suspended");
+    assertThat(output).contains("Stopped.").doesNotContain("warning", "AdminServer", "suspended");
   }
 
   @Test
   void aChosenLevelShowsTheLogOfTheStart() throws Exception {
     assertThat(outputOf(withoutFile("INFO").with("--etcd-port=off")))
-        .containsSubsequence("Starting Conclave", "made-up password", "  clients ")
+        .containsSubsequence("Starting Conclave", "AdminServer", "  clients ")
         .doesNotContain("  etcd ");
   }
 
@@ -87,7 +87,7 @@ class FirstScreenTest {
                 .formatted(home.resolve("data"), clientPort, consolePort));
 
     assertThat(outputOf(server(DEFAULT_LEVEL).with(file)))
-        .containsSubsequence("Starting Conclave", "made-up password", "  stop ", "  console ")
+        .containsSubsequence("Starting Conclave", "AdminServer", "  stop ", "  console ")
         .doesNotContain("suspended");
   }
 }

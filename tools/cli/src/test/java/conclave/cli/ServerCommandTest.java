@@ -129,7 +129,7 @@ class ServerCommandTest {
   @Test
   void aMissingKeyStoreIsReportedBeforeFilesAreCreated() throws IOException {
     Path data = directory.resolve("untouched");
-    Path file = write("dataDir=" + data + "\nsecureClientPort=0\n");
+    Path file = write("dataDir=" + data + "\nsecureClientPort=0\nssl.clientAuth=none\n");
 
     assertThat(failure(file, ExitCode.BAD_INVOCATION)).contains("TLS", "ssl.keyStore.location");
     assertThat(data).doesNotExist();
@@ -192,8 +192,7 @@ class ServerCommandTest {
           .contains("not in the whitelist");
       ServerCommand.printBanner(config, server, Map.of(), true, new PrintStream(text, true, UTF_8));
       assertThat(text.toString(UTF_8))
-          .containsSubsequence(
-              "stop ", "\n\n  warning   open to the network", "--listen 127.0.0.1");
+          .containsSubsequence("stop ", "\n\n  warning   open to the network", "status --security");
     }
   }
 
