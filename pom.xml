@@ -112,7 +112,7 @@
     <preact.version>10.26.4</preact.version>
     <htm.version>3.1.1</htm.version>
     <uplot.version>1.6.30</uplot.version>
-    <ace.version>1.23.4</ace.version>
+    <ace.version>1.44.0</ace.version>
     <selenium.version>4.55.0</selenium.version>
     <axe.version>4.14.1</axe.version>
     <junit.version>6.1.3</junit.version>

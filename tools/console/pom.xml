@@ -68,7 +68,7 @@
                   <fileMappers><org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/></fileMappers>
                 </artifactItem>
                 <artifactItem>
-                  <groupId>org.webjars</groupId><artifactId>ace</artifactId><version>${ace.version}</version>
+                  <groupId>org.webjars.npm</groupId><artifactId>ace-builds</artifactId><version>${ace.version}</version>
                   <includes>**/src-min-noconflict/ace.js,**/src-min-noconflict/mode-json.js,**/src-min-noconflict/mode-yaml.js,**/src-min-noconflict/ext-searchbox.js,**/css/ace.css,**/LICENSE</includes>
                   <outputDirectory>${project.build.outputDirectory}/conclave/console/ui/vendor/ace</outputDirectory>
                   <fileMappers><org.codehaus.plexus.components.io.filemappers.FlattenFileMapper/></fileMappers>

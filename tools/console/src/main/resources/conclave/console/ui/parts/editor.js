@@ -94,7 +94,7 @@ function create(element, readOnly) {
   element.classList.remove("ace-tm");
   editor.renderer.setPadding(12);
   // Tab leaves the editor. The other commands need files that the console doesn't have.
-  ["indent", "outdent", "showSettingsMenu", "openCommandPallete", "gotoline"].forEach((name) =>
+  ["indent", "outdent", "showSettingsMenu", "openCommandPalette", "gotoline"].forEach((name) =>
     editor.commands.removeCommand(name),
   );
   element.querySelector("textarea")?.setAttribute("aria-labelledby", "editor-label");
