@@ -214,37 +214,42 @@ final class Candidacy {
   // --- results of znode operations
 
   void onZnodes(Input input) {
-    if (input instanceof Input.LockCreated created) {
-      if (session.concludes(created.generation(), Operation.CREATE_LOCK)) {
-        hold(created.czxid());
+    switch (input) {
+      case Input.LockCreated created -> {
+        if (session.concludes(created.generation(), Operation.CREATE_LOCK)) {
+          hold(created.czxid());
+        }
       }
-    } else if (input instanceof Input.LockExists exists) {
-      if (session.concludes(exists.generation(), Operation.CREATE_LOCK)) {
-        lock = Lock.UNKNOWN;
+      case Input.LockExists exists -> {
+        if (session.concludes(exists.generation(), Operation.CREATE_LOCK)) {
+          lock = Lock.UNKNOWN;
+        }
       }
-    } else if (input instanceof Input.LockSeen seen) {
-      if (session.concludes(seen.generation(), Operation.READ_LOCK)) {
-        takeLock(seen.lock());
+      case Input.LockSeen seen -> {
+        if (session.concludes(seen.generation(), Operation.READ_LOCK)) {
+          takeLock(seen.lock());
+        }
       }
-    } else if (input instanceof Input.LockDeleted deleted) {
-      if (session.concludes(deleted.generation(), Operation.DELETE_LOCK)) {
-        lock = Lock.UNKNOWN;
+      case Input.LockDeleted deleted -> {
+        if (session.concludes(deleted.generation(), Operation.DELETE_LOCK)) {
+          lock = Lock.UNKNOWN;
+        }
       }
-    } else if (input instanceof Input.LockChanged changed) {
-      if (changed.generation() == session.generation() && lock != Lock.MINE) {
-        lock = Lock.UNKNOWN;
-      } else if (changed.generation() == session.generation()) {
-        verifyAtMs = turn.nowMs();
+      case Input.LockChanged changed -> {
+        if (changed.generation() == session.generation() && lock != Lock.MINE) {
+          lock = Lock.UNKNOWN;
+        } else if (changed.generation() == session.generation()) {
+          verifyAtMs = turn.nowMs();
+        }
       }
-    } else if (input instanceof Input.OperationFailed failed) {
-      takeFailure(failed);
-    } else if (input instanceof Input.BreadcrumbDeleted deleted) {
-      if (session.concludes(deleted.generation(), Operation.DELETE_BREADCRUMB)) {
-        breadcrumb.onDeleted();
-        end(0);
+      case Input.OperationFailed failed -> takeFailure(failed);
+      case Input.BreadcrumbDeleted deleted -> {
+        if (session.concludes(deleted.generation(), Operation.DELETE_BREADCRUMB)) {
+          breadcrumb.onDeleted();
+          end(0);
+        }
       }
-    } else {
-      breadcrumb.onZnode(input);
+      default -> breadcrumb.onZnode(input);
     }
   }
 

@@ -60,24 +60,21 @@ final class ClientZnodes implements Znodes {
 
   @Override
   public synchronized void carryOut(Action action) {
-    if (action instanceof Action.OpenSession open) {
-      open(open.generation());
-    } else if (action instanceof Action.CloseSession close) {
-      close(close.generation());
-    } else if (action instanceof Action.CreateLock create) {
-      with(create.generation(), client -> createLock(create.generation(), client));
-    } else if (action instanceof Action.ReadLock read) {
-      with(read.generation(), client -> readLock(read, client));
-    } else if (action instanceof Action.DeleteLock delete) {
-      with(delete.generation(), client -> deleteLock(delete, client));
-    } else if (action instanceof Action.ReadBreadcrumb read) {
-      with(read.generation(), client -> readBreadcrumb(read.generation(), client));
-    } else if (action instanceof Action.WriteBreadcrumb write) {
-      with(write.generation(), client -> writeBreadcrumb(write, client));
-    } else if (action instanceof Action.DeleteBreadcrumb delete) {
-      with(delete.generation(), client -> deleteBreadcrumb(delete, client));
-    } else {
-      throw new IllegalArgumentException("action=" + action);
+    switch (action) {
+      case Action.OpenSession open -> open(open.generation());
+      case Action.CloseSession close -> close(close.generation());
+      case Action.CreateLock create ->
+          with(create.generation(), client -> createLock(create.generation(), client));
+      case Action.ReadLock read -> with(read.generation(), client -> readLock(read, client));
+      case Action.DeleteLock delete ->
+          with(delete.generation(), client -> deleteLock(delete, client));
+      case Action.ReadBreadcrumb read ->
+          with(read.generation(), client -> readBreadcrumb(read.generation(), client));
+      case Action.WriteBreadcrumb write ->
+          with(write.generation(), client -> writeBreadcrumb(write, client));
+      case Action.DeleteBreadcrumb delete ->
+          with(delete.generation(), client -> deleteBreadcrumb(delete, client));
+      default -> throw new IllegalArgumentException("action=" + action);
     }
   }
 

@@ -222,36 +222,34 @@ public final class FailoverController implements AutoCloseable {
 
   private void carryOut(Action action) {
     LOG.debug("{}", action);
-    if (action instanceof Action.RunHook hook) {
-      runHook(hook);
-    } else if (action instanceof Action.CheckRole check) {
-      checkRole(check);
-    } else if (action instanceof Action.CancelHook cancel) {
-      cancel(cancel.id());
-    } else if (action instanceof Action.Fence fence) {
-      runFencing(fence);
-    } else if (action instanceof Action.CancelFencing cancel) {
-      cancel(cancel.id());
-    } else if (action instanceof Action.Answer answer) {
-      CompletableFuture<ControlClient.Answer> waiting = asked.get(answer.requestId());
-      if (waiting != null) {
-        waiting.complete(new ControlClient.Answer(answer.granted(), answer.detail()));
+    switch (action) {
+      case Action.RunHook hook -> runHook(hook);
+      case Action.CheckRole check -> checkRole(check);
+      case Action.CancelHook cancel -> cancel(cancel.id());
+      case Action.Fence fence -> runFencing(fence);
+      case Action.CancelFencing cancel -> cancel(cancel.id());
+      case Action.Answer answer -> {
+        CompletableFuture<ControlClient.Answer> waiting = asked.get(answer.requestId());
+        if (waiting != null) {
+          waiting.complete(new ControlClient.Answer(answer.granted(), answer.detail()));
+        }
       }
-    } else if (action instanceof Action.FailBack) {
-      if (failingBack.compareAndSet(false, true)) {
-        thread("conclave-failover-failback", this::failBack).start();
+      case Action.FailBack _ -> {
+        if (failingBack.compareAndSet(false, true)) {
+          thread("conclave-failover-failback", this::failBack).start();
+        }
       }
-    } else if (action instanceof Action.Tell tell) {
-      events.add(tell.event());
-    } else if (action instanceof Action.Exit exit) {
-      over = true;
-      znodes.close();
-      end = new End(exit.clean(), exit.detail());
-    } else {
-      if (action instanceof Action.OpenSession) {
+      case Action.Tell tell -> events.add(tell.event());
+      case Action.Exit exit -> {
+        over = true;
+        znodes.close();
+        end = new End(exit.clean(), exit.detail());
+      }
+      case Action.OpenSession _ -> {
         metrics.session();
+        znodes.carryOut(action);
       }
-      znodes.carryOut(action);
+      default -> znodes.carryOut(action);
     }
   }
 

@@ -154,40 +154,22 @@ final class FailoverMachine {
   // --- inputs
 
   private void take(Input input) {
-    if (input instanceof Input.Health news) {
-      takeHealth(news);
-    } else if (input instanceof Input.HookEnded ended) {
-      takeOutcome(service.onHookEnded(ended));
-    } else if (input instanceof Input.RoleSeen seen) {
-      takeOutcome(service.onRoleSeen(seen));
-    } else if (input instanceof Input.FencingEnded ended) {
-      candidacy.onFencingEnded(ended);
-    } else if (input instanceof Input.SessionConnected up) {
-      candidacy.onConnected(up);
-    } else if (input instanceof Input.SessionSuspended down) {
-      candidacy.onSuspended(down);
-    } else if (input instanceof Input.SessionLost lost) {
-      candidacy.onLost(lost);
-    } else if (!takeRequest(input) && !(input instanceof Input.Tick)) {
-      candidacy.onZnodes(input);
+    switch (input) {
+      case Input.Health news -> takeHealth(news);
+      case Input.HookEnded ended -> takeOutcome(service.onHookEnded(ended));
+      case Input.RoleSeen seen -> takeOutcome(service.onRoleSeen(seen));
+      case Input.FencingEnded ended -> candidacy.onFencingEnded(ended);
+      case Input.SessionConnected up -> candidacy.onConnected(up);
+      case Input.SessionSuspended down -> candidacy.onSuspended(down);
+      case Input.SessionLost lost -> candidacy.onLost(lost);
+      case Input.Yield yield -> takeYield(yield);
+      case Input.StandDown standDown -> takeStandDown(standDown);
+      case Input.Take take -> takeTake(take);
+      case Input.Paused news -> takePaused(news);
+      case Input.Stop _ -> takeStop();
+      case Input.Tick _ -> {}
+      default -> candidacy.onZnodes(input);
     }
-  }
-
-  private boolean takeRequest(Input input) {
-    if (input instanceof Input.Yield yield) {
-      takeYield(yield);
-    } else if (input instanceof Input.StandDown standDown) {
-      takeStandDown(standDown);
-    } else if (input instanceof Input.Take take) {
-      takeTake(take);
-    } else if (input instanceof Input.Paused news) {
-      takePaused(news);
-    } else if (input instanceof Input.Stop) {
-      takeStop();
-    } else {
-      return false;
-    }
-    return true;
   }
 
   private void takeHealth(Input.Health news) {

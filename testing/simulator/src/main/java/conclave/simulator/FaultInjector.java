@@ -40,48 +40,98 @@ final class FaultInjector {
     if (!fault.isLoad()) {
       ensemble.invariants().heartbeats().end();
     }
-    if (fault instanceof Fault.Crash crash) {
-      mayMove(member(crash.member()));
-      SimulatedHost host = member(crash.member()).host();
-      if (host != null) {
-        host.crashAfter(crash.effects(), crash.kind(), crash.downMs());
+    switch (fault) {
+      case Fault.Crash crash -> {
+        mayMove(member(crash.member()));
+        SimulatedHost host = member(crash.member()).host();
+        if (host != null) {
+          host.crashAfter(crash.effects(), crash.kind(), crash.downMs());
+        }
       }
-    } else if (fault instanceof Fault.Stop stop) {
-      mayMove(member(stop.member()));
-      SimulatedHost host = member(stop.member()).host();
-      if (host != null) {
-        host.run(() -> host.stop(stop.downMs()));
+      case Fault.Stop stop -> {
+        mayMove(member(stop.member()));
+        SimulatedHost host = member(stop.member()).host();
+        if (host != null) {
+          host.run(() -> host.stop(stop.downMs()));
+        }
       }
-    } else if (fault instanceof Fault.HandOver handOver) {
-      handOver(member(handOver.member()).sid());
-    } else if (fault instanceof Fault.Drain drain) {
-      SimulatedHost host = member(drain.member()).host();
-      if (host != null) {
-        host.clients.drainFor(drain.forMs());
+      case Fault.HandOver handOver -> handOver(member(handOver.member()).sid());
+      case Fault.Drain drain -> {
+        SimulatedHost host = member(drain.member()).host();
+        if (host != null) {
+          host.clients.drainFor(drain.forMs());
+        }
       }
-    } else if (fault instanceof Fault.Blackout blackout) {
-      members.forEach(member -> member.crash(blackout.kind(), blackout.downMs()));
-    } else if (fault instanceof Fault.Pause pause) {
-      member(pause.member()).pause(pause.forMs());
-    } else if (fault instanceof Fault.Stall stall) {
-      member(stall.member()).stall(stall.forMs());
-    } else if (fault instanceof Fault.ClockJump jump) {
-      member(jump.member()).jump(jump.byMs());
-    } else if (fault instanceof Fault.Snapshot snapshot) {
-      SimulatedHost host = member(snapshot.member()).host();
-      if (host != null) {
-        host.run(host::snapshotDue);
+      case Fault.Blackout blackout ->
+          members.forEach(member -> member.crash(blackout.kind(), blackout.downMs()));
+      case Fault.Pause pause -> member(pause.member()).pause(pause.forMs());
+      case Fault.Stall stall -> member(stall.member()).stall(stall.forMs());
+      case Fault.ClockJump jump -> member(jump.member()).jump(jump.byMs());
+      case Fault.Snapshot snapshot -> {
+        SimulatedHost host = member(snapshot.member()).host();
+        if (host != null) {
+          host.run(host::snapshotDue);
+        }
       }
-    } else if (fault instanceof Fault.Upgrade upgrade) {
-      ensemble.invariants().certainty().end();
-      member(upgrade.member()).crash(CrashKind.KILL, upgrade.downMs());
-      member(upgrade.member()).quorumFeatures(upgrade.features());
-    } else if (fault instanceof Fault.MixUp mixUp) {
-      mixUps.inject(mixUp);
-    } else if (fault instanceof Fault.Reconfig reconfig) {
-      reconfigure(reconfig);
-    } else if (!injectIntoNetwork(fault) && !injectIntoDisk(fault)) {
-      injectIntoClient(fault);
+      case Fault.Upgrade upgrade -> {
+        ensemble.invariants().certainty().end();
+        member(upgrade.member()).crash(CrashKind.KILL, upgrade.downMs());
+        member(upgrade.member()).quorumFeatures(upgrade.features());
+      }
+      case Fault.MixUp mixUp -> mixUps.inject(mixUp);
+      case Fault.Reconfig reconfig -> reconfigure(reconfig);
+      case Fault.OneWay cut -> cut(cut.from(), cut.to(), cut.forMs());
+      case Fault.LinkCut cut -> {
+        cut(cut.a(), cut.b(), cut.forMs());
+        cut(cut.b(), cut.a(), cut.forMs());
+      }
+      case Fault.PortCut cut ->
+          network.cutPorts(
+              cut.member(),
+              cut.isQuorumPort() ? SimulatedHost.QUORUM_PORT::equals : ElectionLinks.PORT::equals,
+              cut.forMs());
+      case Fault.Partition partition -> {
+        for (int a = 0; a < members.size(); a++) {
+          for (int b = 0; b < members.size(); b++) {
+            if (isIn(partition.mask(), a) != isIn(partition.mask(), b)) {
+              cut(a, b, partition.forMs());
+            }
+          }
+        }
+      }
+      case Fault.Break broken -> network.breakConnections(broken.a(), broken.b());
+      case Fault.Slow slow -> {
+        network.slow(slow.from(), slow.to(), slow.bytesPerSecond());
+        scheduler.after(slow.forMs() * Scheduler.MS, () -> network.unslow(slow.from(), slow.to()));
+      }
+      case Fault.SlowDisk slow -> member(slow.member()).slowDisk(slow.syncMs(), slow.forMs());
+      case Fault.HangingDisk hanging -> member(hanging.member()).hangDisk(hanging.forMs());
+      case Fault.FullDisk full -> member(full.member()).fullDisk(full.forMs());
+      case Fault.DiskError error -> member(error.member()).failDisk(error.calls());
+      case Fault.DiskCrash crash ->
+          member(crash.member()).crashOnDisk(crash.calls(), crash.after(), crash.downMs());
+      case Fault.Damage damage -> damage(damage);
+      case Fault.EmptyDisk empty -> empty(member(empty.member()), empty.downMs());
+      case Fault.RenameFile rename -> {
+        for (Member member : members) {
+          if (isIn(rename.mask(), member.index()) && member.isUp() && !member.isStranger()) {
+            member.crash(CrashKind.KILL, rename.downMs());
+            member.renameFile(Randoms.mix(rename.choice() + member.index()) >>> 1);
+          }
+        }
+      }
+      case Fault.ClientCut cut ->
+          isolate(clients.get(cut.client() % clients.size()).address(), cut.mask(), cut.forMs());
+      case Fault.Flood flood ->
+          clients.get(flood.client() % clients.size()).flood(flood.requests());
+      case Fault.ClientBreak broken ->
+          clients.get(broken.client() % clients.size()).breakConnection();
+      case Fault.MachineKill kill ->
+          machines.get(kill.machine()).kill(kill.silently(), kill.downMs());
+      case Fault.MachinePause pause -> machines.get(pause.machine()).pause(pause.forMs());
+      case Fault.MachineCut cut ->
+          isolate(machines.get(cut.machine()).address(), cut.mask(), cut.forMs());
+      case Fault.MachineBreak broken -> machines.get(broken.machine()).breakConnections();
     }
   }
 
@@ -98,84 +148,6 @@ final class FaultInjector {
       if (host != null) {
         host.run(() -> host.input(() -> host.replica().handOver(successor)));
       }
-    }
-  }
-
-  private boolean injectIntoNetwork(Fault fault) {
-    if (fault instanceof Fault.OneWay cut) {
-      cut(cut.from(), cut.to(), cut.forMs());
-    } else if (fault instanceof Fault.LinkCut cut) {
-      cut(cut.a(), cut.b(), cut.forMs());
-      cut(cut.b(), cut.a(), cut.forMs());
-    } else if (fault instanceof Fault.PortCut cut) {
-      network.cutPorts(
-          cut.member(),
-          cut.isQuorumPort() ? SimulatedHost.QUORUM_PORT::equals : ElectionLinks.PORT::equals,
-          cut.forMs());
-    } else if (fault instanceof Fault.Partition partition) {
-      for (int a = 0; a < members.size(); a++) {
-        for (int b = 0; b < members.size(); b++) {
-          if (isIn(partition.mask(), a) != isIn(partition.mask(), b)) {
-            cut(a, b, partition.forMs());
-          }
-        }
-      }
-    } else if (fault instanceof Fault.Break broken) {
-      network.breakConnections(broken.a(), broken.b());
-    } else if (fault instanceof Fault.Slow slow) {
-      network.slow(slow.from(), slow.to(), slow.bytesPerSecond());
-      scheduler.after(slow.forMs() * Scheduler.MS, () -> network.unslow(slow.from(), slow.to()));
-    } else {
-      return false;
-    }
-    return true;
-  }
-
-  private boolean injectIntoDisk(Fault fault) {
-    if (fault instanceof Fault.SlowDisk slow) {
-      member(slow.member()).slowDisk(slow.syncMs(), slow.forMs());
-    } else if (fault instanceof Fault.HangingDisk hanging) {
-      member(hanging.member()).hangDisk(hanging.forMs());
-    } else if (fault instanceof Fault.FullDisk full) {
-      member(full.member()).fullDisk(full.forMs());
-    } else if (fault instanceof Fault.DiskError error) {
-      member(error.member()).failDisk(error.calls());
-    } else if (fault instanceof Fault.DiskCrash crash) {
-      member(crash.member()).crashOnDisk(crash.calls(), crash.after(), crash.downMs());
-    } else if (fault instanceof Fault.Damage damage) {
-      damage(damage);
-    } else if (fault instanceof Fault.EmptyDisk empty) {
-      empty(member(empty.member()), empty.downMs());
-    } else if (fault instanceof Fault.RenameFile rename) {
-      for (Member member : members) {
-        if (isIn(rename.mask(), member.index()) && member.isUp() && !member.isStranger()) {
-          member.crash(CrashKind.KILL, rename.downMs());
-          member.renameFile(Randoms.mix(rename.choice() + member.index()) >>> 1);
-        }
-      }
-    } else {
-      return false;
-    }
-    return true;
-  }
-
-  private void injectIntoClient(Fault fault) {
-    if (fault instanceof Fault.ClientCut cut) {
-      isolate(clients.get(cut.client() % clients.size()).address(), cut.mask(), cut.forMs());
-    } else if (fault instanceof Fault.Flood flood) {
-      clients.get(flood.client() % clients.size()).flood(flood.requests());
-    } else if (fault instanceof Fault.ClientBreak broken) {
-      clients.get(broken.client() % clients.size()).breakConnection();
-    } else if (fault instanceof Fault.MachineKill kill) {
-      machines.get(kill.machine()).kill(kill.silently(), kill.downMs());
-    } else if (fault instanceof Fault.MachinePause pause) {
-      machines.get(pause.machine()).pause(pause.forMs());
-    } else if (fault instanceof Fault.MachineCut cut) {
-      isolate(machines.get(cut.machine()).address(), cut.mask(), cut.forMs());
-    } else if (fault instanceof Fault.MachineBreak broken) {
-      machines.get(broken.machine()).breakConnections();
-    } else {
-      throw new IllegalArgumentException(fault.toString());
     }
   }
 

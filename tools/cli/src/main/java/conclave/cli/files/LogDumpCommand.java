@@ -165,35 +165,37 @@ final class LogDumpCommand extends FileCommand {
     if (txn instanceof Txn.OfPath named) {
       object.put("path", named.path());
     }
-    if (txn instanceof Txn.CreateNode create) {
-      DataText.put(object, create.data());
-      object.put("acl", AclText.text(create.acl()));
-      object.put("ephemeral", txn instanceof Txn.Create node && node.ephemeral());
-      if (txn instanceof Txn.CreateTtl ttl) {
-        object.put("ttlMs", ttl.ttlMs());
+    switch (txn) {
+      case Txn.CreateNode create -> {
+        DataText.put(object, create.data());
+        object.put("acl", AclText.text(create.acl()));
+        object.put("ephemeral", txn instanceof Txn.Create node && node.ephemeral());
+        if (txn instanceof Txn.CreateTtl ttl) {
+          object.put("ttlMs", ttl.ttlMs());
+        }
       }
-    } else if (txn instanceof Txn.SetData set) {
-      DataText.put(object, set.data());
-      object.put("version", set.version());
-    } else if (txn instanceof Txn.SetAcl set) {
-      object.put("acl", AclText.text(set.acl()));
-      object.put("version", set.version());
-    } else if (txn instanceof Txn.Check check) {
-      object.put("version", check.version());
-    } else if (txn instanceof Txn.Multi multi) {
-      List<Object> ops = new ArrayList<>();
-      for (Txn part : multi.txns()) {
-        Map<String, @Nullable Object> op = Json.object();
-        putTxn(op, part);
-        ops.add(op);
+      case Txn.SetData set -> {
+        DataText.put(object, set.data());
+        object.put("version", set.version());
       }
-      object.put("ops", ops);
-    } else if (txn instanceof Txn.CreateSession session) {
-      object.put("timeoutMs", session.timeoutMs());
-    } else if (txn instanceof Txn.CloseSession close) {
-      object.put("paths", close.paths());
-    } else if (txn instanceof Txn.Error error) {
-      object.put("error", error.error().name());
+      case Txn.SetAcl set -> {
+        object.put("acl", AclText.text(set.acl()));
+        object.put("version", set.version());
+      }
+      case Txn.Check check -> object.put("version", check.version());
+      case Txn.Multi multi -> {
+        List<Object> ops = new ArrayList<>();
+        for (Txn part : multi.txns()) {
+          Map<String, @Nullable Object> op = Json.object();
+          putTxn(op, part);
+          ops.add(op);
+        }
+        object.put("ops", ops);
+      }
+      case Txn.CreateSession session -> object.put("timeoutMs", session.timeoutMs());
+      case Txn.CloseSession close -> object.put("paths", close.paths());
+      case Txn.Error error -> object.put("error", error.error().name());
+      default -> {}
     }
   }
 }
