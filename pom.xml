@@ -292,11 +292,7 @@
   <build>
     <resources>
       <resource><directory>src/main/resources</directory></resource>
-      <resource>
-        <directory>${maven.multiModuleProjectDirectory}</directory>
-        <targetPath>META-INF</targetPath>
-        <includes><include>LICENSE</include><include>NOTICE</include></includes>
-      </resource>
+      <resource><directory>${project.build.directory}/notices</directory><targetPath>META-INF</targetPath></resource>
     </resources>
     <pluginManagement>
       <plugins>
@@ -487,6 +483,26 @@
     <plugins>
       <plugin><artifactId>maven-enforcer-plugin</artifactId></plugin>
       <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId></plugin>
+      <plugin>
+        <!-- A copy, because the source plugin walks all of a resource's directory, and fails if a test deletes a file there. -->
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>notices</id>
+            <phase>generate-resources</phase>
+            <goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/notices</outputDirectory>
+              <resources>
+                <resource>
+                  <directory>${maven.multiModuleProjectDirectory}</directory>
+                  <includes><include>LICENSE</include><include>NOTICE</include></includes>
+                </resource>
+              </resources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-source-plugin</artifactId>
         <version>${source-plugin.version}</version>

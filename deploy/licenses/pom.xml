@@ -21,7 +21,7 @@
     <resources>
       <resource><directory>src/main/resources</directory><filtering>true</filtering><includes><include>**/*.xml</include></includes></resource>
       <resource><directory>src/main/resources</directory><includes><include>**/*.txt</include></includes></resource>
-      <resource><directory>../..</directory><targetPath>conclave/licenses</targetPath><includes><include>LICENSE</include></includes></resource>
+      <resource><directory>${project.build.directory}/notices</directory><targetPath>conclave/licenses</targetPath><includes><include>LICENSE</include></includes></resource>
     </resources>
   </build>
 </project>

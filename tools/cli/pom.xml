@@ -36,11 +36,7 @@
   <build>
     <resources>
       <resource><directory>src/main/resources</directory><filtering>true</filtering></resource>
-      <resource>
-        <directory>${maven.multiModuleProjectDirectory}</directory>
-        <targetPath>META-INF</targetPath>
-        <includes><include>LICENSE</include><include>NOTICE</include></includes>
-      </resource>
+      <resource><directory>${project.build.directory}/notices</directory><targetPath>META-INF</targetPath></resource>
     </resources>
     <plugins>
       <plugin>
