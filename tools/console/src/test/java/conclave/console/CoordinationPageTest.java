@@ -82,8 +82,12 @@ class CoordinationPageTest extends PageFixture {
           .open(own.api.url() + "#/traffic?last=15")
           .sees("Leaves out this console's reads", "/job-1")
           .inspect("traffic-without-console");
-      assertThat(browser.text()).doesNotContain("/zookeeper");
-      browser.click("Show them").sees("/zookeeper").click("Hide them").lacks("/zookeeper");
+      assertThat(browser.text()).doesNotContain("/zookeeper/quota");
+      browser
+          .click("Show them")
+          .sees("/zookeeper/quota")
+          .click("Hide them")
+          .lacks("/zookeeper/quota");
       open("coordination");
     }
   }
