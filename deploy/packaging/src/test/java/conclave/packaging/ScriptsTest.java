@@ -65,23 +65,9 @@ class ScriptsTest {
       assertThat(Files.readAllLines(Path.of("/proc/" + server.pid() + "/maps")))
           .anyMatch(line -> line.matches(".*/lib/native/.*native_epoll.*"))
           .anyMatch(line -> line.matches(".*/lib/native/.*snappyjava.*"));
-      Result locked =
-          run(
-              flags,
-              "conclave",
-              "lock",
-              "--server",
-              "127.0.0.1:" + port,
-              "/lock",
-              "sh",
-              "-c",
-              "cat /proc/$PPID/maps");
-      assertThat(locked.out()).as(locked.err()).containsPattern("/lib/native/.*jnidispatch");
     }
     try (Stream<Path> files = Files.walk(BIN.resolveSibling("lib/native"))) {
-      assertThat(files.filter(Files::isRegularFile))
-          .as("three libraries, two processors")
-          .hasSize(6);
+      assertThat(files.filter(Files::isRegularFile)).as("two libraries, two processors").hasSize(4);
     }
   }
 
