@@ -58,7 +58,7 @@ secure_members_with_expired_certificates() {
   for host in zk1 zk2 zk3; do
     on "$host" "zkServer.sh start $host.example.com/zoo.cfg"
   done
-  eventually on zk3 'grep -q certificate_unknown /var/log/conclave/*.out'
+  eventually on zk3 'grep -q certificate_expired /var/log/conclave/*.out'
 }
 
 # Repeats the check of "conclave cert authority" until all members and clients are ready for the next step.

@@ -34,14 +34,14 @@ final class AdminRestoreTest extends OneServer {
     try (Wire wire = Wire.session(server)) {
       wire.ok(Requests.create(root + "/then", new byte[] {1}, 0));
       HttpResponse<byte[]> sent =
-          ADMIN.authorization("digest ann:secret").download("/commands/snapshot");
+          ADMIN.authorization("digest super:secret").download("/commands/snapshot");
       assertThat(sent.statusCode()).isEqualTo(200);
       snapshot = sent.body();
       wire.ok(Requests.create(root + "/later", new byte[0], 0));
     }
     assertThat(restore("nosuchscheme ann:secret", snapshot).statusCode()).isEqualTo(401);
 
-    HttpResponse<String> done = restore("digest ann:secret", snapshot);
+    HttpResponse<String> done = restore("digest super:secret", snapshot);
 
     assertThat(done.statusCode()).as(done.body()).isEqualTo(200);
     JsonNode answer = JSON.readTree(done.body());
@@ -55,7 +55,7 @@ final class AdminRestoreTest extends OneServer {
       assertThat(wire.call(Requests.exists(root + "/then", false)).err()).isZero();
       assertThat(wire.call(Requests.exists(root + "/later", false)).err()).isEqualTo(NO_NODE);
     }
-    assertThat(restore("digest ann:secret", snapshot).statusCode()).isEqualTo(429);
+    assertThat(restore("digest super:secret", snapshot).statusCode()).isEqualTo(429);
     assertThat(server.word("mntr"))
         .contains("zk_restore_rate_limited_count\t1\n", "zk_restore_error_count\t0\n")
         .contains("zk_cnt_restore_time\t1\n");

@@ -300,14 +300,14 @@ final class AdminServerTest extends OneServer {
     assertThat(snapshot("", "").statusCode()).isEqualTo(401);
     assertThat(snapshot("", "nonsense").statusCode()).isEqualTo(401);
     assertThat(snapshot("", "nosuchscheme ann:secret").statusCode()).isEqualTo(401);
-    HttpResponse<byte[]> sent = snapshot("?streaming=true", "digest ann:secret");
+    HttpResponse<byte[]> sent = snapshot("?streaming=true", "digest super:secret");
     assertThat(sent.statusCode()).isEqualTo(200);
     assertThat(new String(sent.body(), 0, 4, StandardCharsets.US_ASCII)).isEqualTo("ZKSN");
     assertThat(sent.headers().firstValue("snapshot_size"))
         .contains(Integer.toString(sent.body().length));
     assertThat(sent.headers().firstValue("last_zxid").orElseThrow()).startsWith("0x");
     // Refused by the rate limit.
-    assertThat(snapshot("?streaming=false", "digest ann:secret").statusCode()).isEqualTo(429);
+    assertThat(snapshot("?streaming=false", "digest super:secret").statusCode()).isEqualTo(429);
   }
 
   private static HttpResponse<byte[]> snapshot(String query, String authorization)
