@@ -156,7 +156,10 @@ class EtcdSnapshotTest {
           Files.readString(old.configFile())
               .replace(
                   "admin.enableServer=false",
-                  "admin.serverAddress=127.0.0.1\nadmin.serverPort=" + adminPort));
+                  "admin.serverAddress=127.0.0.1\nadmin.serverPort="
+                      + adminPort
+                      + "\nDigestAuthenticationProvider.superDigest="
+                      + ServerSpec.SUPER_DIGEST));
       EtcdStore.start(old, Target.CONCLAVE.classPath(), 128);
       conclave.awaitServing();
       Etcdctl downgraded = new Etcdctl(conclave.ports().get(1));
@@ -174,7 +177,7 @@ class EtcdSnapshotTest {
       assertThat(conclave.importFrom(withoutLogin).out()).contains("Imported.");
 
       assertThat(downgraded.run("get", "app/a")).isEqualTo("app/a\n2");
-      Http admin = Http.at(adminPort).authorization("digest any:user");
+      Http admin = Http.at(adminPort).authorization("digest super:secret");
       assertThat(admin.download("/commands/snapshot").statusCode()).isEqualTo(200);
       old.stop();
       EtcdStore.start(old, ReleaseBuild.V0_2_0.classPath(), 128);
