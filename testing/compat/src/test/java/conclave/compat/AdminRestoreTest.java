@@ -23,6 +23,7 @@ final class AdminRestoreTest extends OneServer {
   AdminRestoreTest() {
     super(
         ServerSpec.standard()
+            .property("zookeeper.DigestAuthenticationProvider.superDigest", ServerSpec.SUPER_DIGEST)
             .with("admin.enableServer", "true")
             .with("admin.serverAddress", "127.0.0.1")
             .with("admin.serverPort", Integer.toString(PORT)));

@@ -36,7 +36,7 @@ class SecurityChecklistTest {
     }
     ensemble.run(0, "conclave key put --server " + plain + " kafka/a 2");
     assertThat(ensemble.run(1, "conclave status --security " + plain))
-        .contains("joins the ensemble", "made-up password", "all keys", "may change /kafka");
+        .contains("joins the ensemble", "reads settings", "all keys", "may change /kafka");
 
     for (ManualEnsemble.Block block :
         ManualEnsemble.blocks("security.md", "Secure an existing ensemble")) {
