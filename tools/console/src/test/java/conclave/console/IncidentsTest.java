@@ -13,6 +13,7 @@ import conclave.storage.RealDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -132,8 +133,14 @@ class IncidentsTest {
         .sees("What happened", "Slow disk", follower.connectString())
         .inspect("traffic-events");
     browser.click("Slow requests").sees("Slow requests").inspect("traffic-slow");
-    assertThat(ensemble.api.get("overview").column("events", "kind"))
-        .contains("slow_disk", "election");
+    browser.until(
+        "a sample of the overview has both events",
+        () ->
+            ensemble
+                .api
+                .get("overview")
+                .column("events", "kind")
+                .containsAll(List.of("slow_disk", "election")));
   }
 
   @Test
