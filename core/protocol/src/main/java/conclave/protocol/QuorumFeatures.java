@@ -94,6 +94,9 @@ public final class QuorumFeatures {
   /** The server accepts tokens of etcd's users that contain their time of issue. */
   public static final int TIMED_TOKENS = 1 << 21;
 
+  /** The server answers a multi's create2 with a Stat even if it is logged as a plain create. */
+  public static final int PLAIN_CREATES = 1 << 22;
+
   /** All extensions that this version supports. */
   public static final int ALL =
       KEEPER_WRITES
@@ -115,7 +118,8 @@ public final class QuorumFeatures {
           | PEER_URLS
           | EARLY_WAITING
           | UNASKED_PINGS
-          | TIMED_TOKENS;
+          | TIMED_TOKENS
+          | PLAIN_CREATES;
 
   private static final int MAGIC = 0x434e434c;
 

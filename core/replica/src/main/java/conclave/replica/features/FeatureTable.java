@@ -53,6 +53,14 @@ public record FeatureTable(long version, SortedMap<Long, Integer> features) {
     return allHave(features.keySet(), feature);
   }
 
+  /**
+   * Whether a member needs create2 in a multi's transaction to answer with a Stat, and no member
+   * runs ZooKeeper, which may skip such a transaction.
+   */
+  public boolean needsCreate2InMultis() {
+    return !noneLacks(QuorumFeatures.PLAIN_CREATES) && !features.containsValue(0);
+  }
+
   /** Whether a change of members introduces no kind of line that a started member can't read. */
   public boolean permits(MembershipText current, MembershipText next) {
     boolean introduces =

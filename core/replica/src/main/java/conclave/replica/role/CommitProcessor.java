@@ -16,6 +16,7 @@ import conclave.replica.admission.WriteQueue;
 import conclave.replica.keys.KeyCalls;
 import conclave.replica.tracking.SessionMove;
 import conclave.replica.tracking.SessionTable;
+import conclave.state.Create2InMulti;
 import conclave.state.EventSink;
 import conclave.state.KeeperReplies;
 import conclave.state.Outcome;
@@ -179,8 +180,11 @@ final class CommitProcessor {
     } else {
       submission.ordered(txn);
       submission.fired(events.count);
+      Outcome ofOperations = KeeperReplies.outcomeOf(submission.request(), txn.txn(), outcome);
       sessions.replies.answer(
-          submission, KeeperReplies.outcomeOf(submission.request(), txn.txn(), outcome), session);
+          submission,
+          Create2InMulti.withStats(submission.request(), txn.header(), ofOperations),
+          session);
     }
   }
 

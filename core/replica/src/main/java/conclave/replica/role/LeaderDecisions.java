@@ -15,6 +15,7 @@ import conclave.protocol.Txn;
 import conclave.protocol.TxnHeader;
 import conclave.replica.ReplicaConfig;
 import conclave.state.Caller;
+import conclave.state.Create2InMulti;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,10 @@ record LeaderDecisions(
           .prepareReconfig(
               caller, zxid, context.wallMs(), () -> reconfigured(reconfig, zxid, changes));
     }
-    return context.state().prepare(request, caller, zxid, context.wallMs());
+    boolean isPlain =
+        Create2InMulti.isIn(request) && !context.announcements.table().needsCreate2InMultis();
+    Request logged = isPlain ? Create2InMulti.withPlainCreates(request) : request;
+    return context.state().prepare(logged, caller, zxid, context.wallMs());
   }
 
   private Txn reconfigured(Request.Reconfig request, long zxid, ReplicaConfig.Changes changes) {

@@ -13,6 +13,7 @@ import conclave.replica.keys.KeyOrder;
 import conclave.replica.tracking.ActivityReports;
 import conclave.replica.tracking.ExpiryTimer;
 import conclave.state.Caller;
+import conclave.state.Create2InMulti;
 import conclave.state.StateMachine;
 import conclave.state.StoredSnapshot;
 import java.util.ArrayDeque;
@@ -72,10 +73,9 @@ final class StandaloneRole extends Role {
     }
     beginTermIfDue();
     inFlight.addLast(submission);
+    Request request = Create2InMulti.withPlainCreates(submission.request());
     LoggedTxn txn =
-        context
-            .state()
-            .prepare(submission.request(), submission.caller(), preparedZxid + 1, context.wallMs());
+        context.state().prepare(request, submission.caller(), preparedZxid + 1, context.wallMs());
     preparedZxid = txn.zxid();
     submission.ordered(txn);
     if (txn.txn() instanceof Txn.CloseSession) {
