@@ -20,7 +20,23 @@ final class DigestPreview {
     this.header = header;
   }
 
-  static long after(Tree tree, TxnHeader header, Txn txn) {
+  /**
+   * Whether the tree has this digest after the transaction. For a plain create with the flag of
+   * containers, as Go's client sends it, ZooKeeper computes the digest of a container.
+   */
+  static boolean fits(Tree tree, TxnHeader header, Txn txn, long digest) {
+    if (after(tree, header, txn) == digest) {
+      return true;
+    }
+    if (!(txn instanceof Txn.Create plain)) {
+      return false;
+    }
+    Txn container =
+        new Txn.CreateContainer(plain.path(), plain.data(), plain.acl(), plain.parentCVersion());
+    return after(tree, header, container) == digest;
+  }
+
+  private static long after(Tree tree, TxnHeader header, Txn txn) {
     DigestPreview preview = new DigestPreview(tree, header);
     preview.overlay.begin();
     preview.add(txn);

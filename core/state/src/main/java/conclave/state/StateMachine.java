@@ -627,14 +627,18 @@ public final class StateMachine {
   /**
    * Whether the digest in the next transaction shows that it was prepared for another tree. Changes
    * nothing. Writer only.
+   *
+   * <p>Nothing follows from the digest after a wrong one, because ZooKeeper carries the error over
+   * to the transactions that it prepares meanwhile.
    */
   public boolean isContradictedBy(LoggedTxn next) {
     TxnDigest expected = next.digest();
     return config.digestEnabled()
         && fuzzyUntil == null
+        && !hasLastDigestDiffered
         && expected != null
         && expected.version() == TxnDigest.VERSION
-        && expected.treeDigest() != DigestPreview.after(tree, next.header(), next.txn());
+        && !DigestPreview.fits(tree, next.header(), next.txn(), expected.treeDigest());
   }
 
   /** The digest after every 128th transaction, the newest last. */

@@ -3,6 +3,7 @@ package conclave.state;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
 import conclave.protocol.JuteWriter;
@@ -200,6 +201,28 @@ class LineageTest {
             new TxnDigest(TxnDigest.VERSION, tree.state.digest()));
 
     assertThat(tree.state.isContradictedBy(txn)).isFalse();
+  }
+
+  /** ZooKeeper computes a container's digest for a plain create with the flag of containers. */
+  @Test
+  void aWrongDigestOfZooKeeperContradictsNothingNorDoesTheNextOne() {
+    Harness leader = new Harness(StateConfig.DEFAULT);
+    LoggedTxn container =
+        leader.prepare(new Request.Create(OpCode.CREATE_CONTAINER, "/c", null, Acl.OPEN, 4, 0));
+    LoggedTxn next = leader.prepare(new Request.SetData("/c", null, -1));
+    LoggedTxn plain =
+        new LoggedTxn(
+            container.header(),
+            new Txn.Create(OpCode.CREATE, "/c", null, Acl.OPEN, false, 1),
+            container.digest());
+    Harness foreign = new Harness(StateConfig.DEFAULT);
+    foreign.create("/other");
+    Harness member = new Harness(StateConfig.DEFAULT);
+
+    assertThat(foreign.state.isContradictedBy(plain)).isTrue();
+    assertThat(member.state.isContradictedBy(plain)).isFalse();
+    member.apply(plain);
+    assertThat(member.state.isContradictedBy(next)).isFalse();
   }
 
   @Test
