@@ -35,10 +35,13 @@ final class Pipeline {
   /** A writer whose buffer has grown beyond this size is replaced after a flush. */
   private static final int KEEP_BYTES = 128 * 1024;
 
-  /** A {@link LeaderProbe} waits behind the requests in flight, so these limit them. */
+  /** A {@link LeaderProbe} waits behind the requests in flight and their replies. */
   private static final int MAX_REQUESTS_BEFORE_PROBE = 1_000;
 
   private static final int MAX_BYTES_BEFORE_PROBE = 4 << 20;
+
+  /** What each reply of a new burst of requests counts for, until smaller replies arrive. */
+  private static final int UNKNOWN_REPLY_BYTES = MAX_BYTES_BEFORE_PROBE / 16;
 
   private final Session session;
   private final Connection connection;
@@ -71,6 +74,9 @@ final class Pipeline {
 
   /** The bytes of all requests that were flushed. */
   private long sentBytes;
+
+  /** The size of the largest recent reply. Each smaller reply lowers it by an eighth. */
+  private long expectedReplyBytes;
 
   /**
    * @param sentAs the type on the wire, which determines that of the reply
@@ -107,8 +113,8 @@ final class Pipeline {
   }
 
   private boolean delaysProbes(Numbered head) {
-    return (inFlight.size() >= MAX_REQUESTS_BEFORE_PROBE
-            || sentBytes + writer.length() - head.offset >= MAX_BYTES_BEFORE_PROBE)
+    long bytes = sentBytes + writer.length() - head.offset + inFlight.size() * expectedReplyBytes;
+    return (inFlight.size() >= MAX_REQUESTS_BEFORE_PROBE || bytes >= MAX_BYTES_BEFORE_PROBE)
         && session.status().isHolder()
         && (extensions == null || extensions.isEmpty() || connection.lacksHeartbeats())
         && !session.isClosing();
@@ -186,6 +192,9 @@ final class Pipeline {
     if (xid == Xid.AUTH) {
       authInFlight.add(pending);
     } else {
+      if (inFlight.isEmpty()) {
+        expectedReplyBytes = Math.max(expectedReplyBytes, UNKNOWN_REPLY_BYTES);
+      }
       long now = receipt == null ? session.ports().nanoTime() : receipt.sentNanos();
       inFlight.add(new Numbered(xid, now, form.op(), sentBytes + writer.length(), pending));
       if (receipt == null && xid > 0) {
@@ -275,6 +284,9 @@ final class Pipeline {
   private void process(Inbox.Frame frame) {
     JuteReader in = new JuteReader(frame.bytes());
     ReplyHeader header = ReplyHeader.read(in);
+    if (header.xid() != Xid.NOTIFICATION) {
+      expectedReplyBytes = Math.max(frame.length(), expectedReplyBytes * 7 / 8);
+    }
     if (frame.length() > frame.bytes().length) {
       tooLong(frame.length(), header);
       return;

@@ -16,7 +16,6 @@ import conclave.protocol.Stat;
 import conclave.protocol.Xid;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -127,29 +126,56 @@ class LeaderProbeTest {
         .isGreaterThan(Duration.ofSeconds(3));
   }
 
+  /** The first probe is due after two seconds. */
   @ParameterizedTest
-  @CsvSource({"10, 1000", "500000, 9"})
+  @CsvSource({"10, 10, 1000", "500000, 10, 9", "10, 200000, 21"})
   @Tag("full")
-  void ownWritesInFlightAreLimitedSoThatAProbeGetsThrough(int bytes, int limit) throws Exception {
+  void ownRequestsInFlightAreLimitedSoThatAProbeGetsThrough(
+      int requestBytes, int replyBytes, int limit) throws Exception {
     hold(22_000, false);
-    for (int i = 0; i <= limit; i++) {
-      client.setData("/lock", new byte[bytes]);
+    int answered = 50;
+    for (int i = 0; i < answered + limit + 1; i++) {
+      if (replyBytes > requestBytes) {
+        client.getData("/lock");
+      } else {
+        client.setData("/lock", new byte[requestBytes]);
+      }
     }
-    List<Received> writes = new ArrayList<>();
-    Received next = peer.readRequest();
-    for (; next.request().op() == OpCode.SET_DATA; next = peer.readRequest()) {
-      writes.add(next);
+    for (int i = 0; i < answered; i++) {
+      Received next = peer.readRequest();
+      for (; next.request().op() == OpCode.MULTI; next = peer.readRequest()) {
+        commit(next);
+      }
+      boolean isRead = next.request().op() == OpCode.GET_DATA;
+      peer.reply(
+          next.xid(),
+          5,
+          isRead ? new Reply.OfData(new byte[replyBytes], STAT) : new Reply.OfStat(STAT));
     }
-    assertThat(writes).hasSizeLessThanOrEqualTo(limit);
-    assertThat(next.request().op()).isEqualTo(OpCode.MULTI);
+    int inFlight = countUntil(OpCode.MULTI);
+    assertThat(inFlight).isLessThanOrEqualTo(limit);
 
     client.closeAsync();
-    for (next = peer.readRequest();
-        next.request().op() != OpCode.CLOSE_SESSION;
-        next = peer.readRequest()) {
-      writes.add(next);
+    assertThat(inFlight + countUntil(OpCode.CLOSE_SESSION)).isEqualTo(limit + 1);
+  }
+
+  @Test
+  @Tag("full")
+  void aBurstBeginsWithFewRequestsBecauseItsRepliesMayBeLarge() throws Exception {
+    hold(22_000, false);
+    for (int i = 0; i < 100; i++) {
+      client.getData("/lock");
     }
-    assertThat(writes).hasSize(limit + 1);
+
+    assertThat(countUntil(OpCode.MULTI)).isLessThanOrEqualTo(16);
+  }
+
+  private int countUntil(OpCode last) throws IOException {
+    int count = 0;
+    while (peer.readRequest().request().op() != last) {
+      count++;
+    }
+    return count;
   }
 
   private void hold(int sessionTimeoutMs, boolean isConclave) throws Exception {
