@@ -94,6 +94,13 @@ class CoordinationCommandsTest extends CommandsAgainstAServer {
   }
 
   @Test
+  void aGraceBeyondTheSessionTimeoutStopsNoCommandOfAHealthySession() {
+    assertThat(run("lock", "--grace", "1m", "/locks/grace", "sh", "-c", "sleep 0.2; exit 7"))
+        .isEqualTo(7);
+    assertThat(captured.err()).contains("--grace is shortened to 3.3 s", "--session-timeout");
+  }
+
+  @Test
   void theHolderIsShownAsJson() throws Exception {
     Lock lock = new Lock(client, "/locks/json", "machine-7".getBytes(UTF_8));
     long token = lock.lock().token();
@@ -190,7 +197,7 @@ class CoordinationCommandsTest extends CommandsAgainstAServer {
               relay,
               "lock",
               "--session-timeout",
-              "3000",
+              "6000",
               "--grace",
               "2",
               "/locks/f",

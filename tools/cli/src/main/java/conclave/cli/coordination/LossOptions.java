@@ -1,5 +1,6 @@
 package conclave.cli.coordination;
 
+import conclave.admin.text.Amounts;
 import conclave.cli.common.DurationOption;
 import conclave.recipes.Held;
 import java.time.Duration;
@@ -13,7 +14,7 @@ final class LossOptions {
   static final String LIMIT =
       "While a member runs ZooKeeper or has leaderTimeoutMs=0, the command is stopped if the "
           + "leader pauses for a quarter of the session timeout, or if writes take a tenth of it. "
-          + "Increase --session-timeout then, and keep --grace at most at its default.";
+          + "Increase --session-timeout then.";
 
   static final String CRASH =
       "On Linux, if conclave is killed or crashes, a helper process sends SIGKILL to the command and "
@@ -44,16 +45,23 @@ final class LossOptions {
       order = 21,
       description =
           "Time between SIGTERM and SIGKILL. A bare number is seconds. "
-              + "Default: a quarter of the session timeout.")
+              + "Default: a quarter of the session timeout; at most a third.")
   @Nullable Duration grace;
 
   /**
    * SIGKILL is sent a twentieth of the session timeout before the session can expire, because
-   * clocks may run at slightly different speeds, and a process takes a while to die.
+   * clocks may run at slightly different speeds, and a process takes a while to die. A healthy
+   * session may be certain for only half of its timeout, so a longer grace would stop its command.
    */
   Watchdog watchdog(Held held, Child child, long sessionTimeoutMs, Consumer<String> say) {
     Duration margin = Duration.ofMillis(Math.max(50, sessionTimeoutMs / 20));
     long graceMs = grace == null || grace.isNegative() ? sessionTimeoutMs / 4 : grace.toMillis();
+    if (graceMs > sessionTimeoutMs / 3 && onLoss != OnLoss.ignore) {
+      graceMs = sessionTimeoutMs / 3;
+      say.accept(
+          "--grace is shortened to %s, a third of the session timeout; increase --session-timeout"
+              .formatted(Amounts.duration(graceMs)));
+    }
     return new Watchdog(held, child, onLoss, Duration.ofMillis(graceMs), margin, say);
   }
 }
