@@ -35,9 +35,11 @@ public final class ConfigFile {
   private static final String A_CALL = "a command or http, and optionally a timeout";
 
   private final Path file;
+  private final boolean readsSecret;
 
-  private ConfigFile(Path file) {
+  private ConfigFile(Path file, boolean readsSecret) {
     this.file = file;
+    this.readsSecret = readsSecret;
   }
 
   /**
@@ -46,8 +48,17 @@ public final class ConfigFile {
    * @param nodeName the name of this node; null for the key {@code node} of the file
    */
   public static FailoverConfig load(Path file, @Nullable String nodeName) throws ConfigException {
+    return new ConfigFile(file, true).load(nodeName);
+  }
+
+  /** Reads a file for {@link ClusterStatus#ask}, which needs no access to {@code secretFile}. */
+  public static FailoverConfig loadWithoutSecret(Path file) throws ConfigException {
+    return new ConfigFile(file, false).load(ANY_NODE);
+  }
+
+  private FailoverConfig load(@Nullable String nodeName) throws ConfigException {
     try {
-      return new ConfigFile(file).parse(FileText.decode(Files.readAllBytes(file)), nodeName);
+      return parse(FileText.decode(Files.readAllBytes(file)), nodeName);
     } catch (NoSuchFileException e) {
       throw new ConfigException("There is no file " + file + ".", e);
     } catch (IOException e) {
@@ -412,7 +423,7 @@ public final class ConfigFile {
 
   private String secret(YamlMap top) throws ConfigException {
     String name = top.text("secretFile", "", "the path of a file");
-    if (name.isEmpty()) {
+    if (name.isEmpty() || !readsSecret) {
       return "";
     }
     Path beside = file.toAbsolutePath().resolveSibling(name);

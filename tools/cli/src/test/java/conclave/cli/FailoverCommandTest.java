@@ -192,6 +192,18 @@ class FailoverCommandTest {
     assertThat(said()).startsWith("[{").contains("\"problem\":\"No controller listens");
   }
 
+  @Test
+  void statusNeedsNoAccessToTheSecret() throws Exception {
+    Path file = directory.resolve("failover.yaml");
+    String text = Files.readString(Path.of(example));
+    Files.writeString(file, text.replaceAll("controller: \\S+", "controller: " + port.address()));
+    Files.delete(directory.resolve("failover.secret"));
+
+    assertThat(Main.execute("failover", "status", file.toString())).isEqualTo(ExitCode.REFUSED);
+    assertThat(said()).contains("No controller listens");
+    assertThat(Main.execute("failover", "--check", file.toString())).isEqualTo(ExitCode.USAGE);
+  }
+
   private static String nl() {
     return System.lineSeparator();
   }

@@ -1,7 +1,10 @@
 package conclave.cli.failover;
 
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.ExitCode;
 import conclave.cli.common.TargetOptions;
+import conclave.failover.ConfigException;
+import conclave.failover.ConfigFile;
 import conclave.failover.FailoverConfig;
 import java.nio.file.Path;
 import picocli.CommandLine.Mixin;
@@ -27,5 +30,13 @@ final class ConfigurationArgument {
 
   FailoverConfig load() throws CommandFailure {
     return FailoverCommand.connectedBy(connection, FailoverCommand.loadAny(file));
+  }
+
+  FailoverConfig loadWithoutSecret() throws CommandFailure {
+    try {
+      return FailoverCommand.connectedBy(connection, ConfigFile.loadWithoutSecret(file));
+    } catch (ConfigException e) {
+      throw new CommandFailure(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
+    }
   }
 }

@@ -67,7 +67,7 @@ final class FailoverStatusCommand implements Callable<Integer> {
     if (history < 0) {
       throw new CommandFailure(ExitCode.USAGE, "--history must not be negative.");
     }
-    FailoverConfig config = configuration.load();
+    FailoverConfig config = configuration.loadWithoutSecret();
     PrintStream out = StandardOutput.open(true);
     try {
       ClusterStatus status = ClusterStatus.ask(config);
