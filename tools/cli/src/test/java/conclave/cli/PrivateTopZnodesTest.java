@@ -89,9 +89,11 @@ class PrivateTopZnodesTest {
     Path file = Files.writeString(dir.resolve("a.json"), export);
 
     run("shell import " + file + " /imported");
+    assertThat(captured.err()).contains("/imported gets no open ACL", "setAcl");
     run("shell import -u " + file + " /imported");
     run("shell import " + file + " /above/a");
     run("copy --yes /vault/a /copied");
+    assertThat(captured.err()).contains("/copied gets no open ACL");
     run("copy --yes /vault/a /copied");
     run("copy --yes /vault/a /over/a");
     tools.http(200, SUPER, "POST", "imports/page", export);

@@ -71,9 +71,9 @@ public final class Comparison implements AutoCloseable {
         planner.delete(copy);
       }
     } else if (copy == null) {
-      create(planner, destination.session().keepPrivate(original, null));
+      create(planner, planner.keepPrivate(original, null));
     } else {
-      update(planner, destination.session().keepPrivate(original, copy), copy);
+      update(planner, planner.keepPrivate(original, copy), copy);
     }
   }
 

@@ -87,7 +87,7 @@ public final class Import implements AutoCloseable {
       } else {
         update(
             planner,
-            policy == Existing.OVERWRITE ? session.keepPrivate(znode, current) : znode,
+            policy == Existing.OVERWRITE ? planner.keepPrivate(znode, current) : znode,
             current);
       }
     }
@@ -142,7 +142,7 @@ public final class Import implements AutoCloseable {
               + " is neither in the file nor on the servers; nothing was changed.");
     }
     missing = isKnownToBeMissing(path) ? missing : path;
-    planner.create(session.keepPrivate(znode, null));
+    planner.create(planner.keepPrivate(znode, null));
   }
 
   private void update(Planner planner, Znode znode, Znode current) {

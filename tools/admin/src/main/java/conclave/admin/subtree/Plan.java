@@ -3,6 +3,7 @@ package conclave.admin.subtree;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The changes that make a subtree equal to another, with parents first, but deletions after those
@@ -14,6 +15,8 @@ public final class Plan implements Iterable<Change>, AutoCloseable {
   private final Findings skipped;
   private final Map<Action, Integer> counts = new EnumMap<>(Action.class);
   private int steps;
+  private String firstPrivate = "";
+  private int privateCount;
 
   Plan(String top, Memory memory) {
     this.top = top;
@@ -30,6 +33,23 @@ public final class Plan implements Iterable<Change>, AutoCloseable {
         change);
     change.actions().forEach(action -> counts.merge(action, 1, Integer::sum));
     steps += change.steps().size();
+  }
+
+  void madePrivate(String path) {
+    if (privateCount++ == 0) {
+      firstPrivate = path;
+    }
+  }
+
+  /** Returns a sentence about the new children of a protected root, which become private. */
+  public Optional<String> privacyNotice() {
+    String others = privateCount > 1 ? " and " + (privateCount - 1) + " more get" : " gets";
+    return privateCount == 0
+        ? Optional.empty()
+        : Optional.of(
+            firstPrivate
+                + others
+                + " no open ACL, because the servers have protect.root. Give applications access by setAcl.");
   }
 
   String top() {

@@ -71,6 +71,24 @@ public final class Planner {
     return Batch.fitsAlone(session, new Write.SetData(znode.path(), znode.data(), 0));
   }
 
+  /**
+   * Returns a znode as an import or a copy writes it. The open ACL is every client's default, so it
+   * doesn't count as given for a child of a protected root.
+   */
+  Znode keepPrivate(Znode wanted, @Nullable Znode current) {
+    String chroot = session.chroot();
+    String path = chroot.isEmpty() ? wanted.path() : TreePaths.absolute(chroot, wanted.path());
+    boolean isDefault = wanted.acl().isEmpty() || Acl.permanent(wanted.acl()).equals(Acl.OPEN);
+    if (!TopZnodes.isTop(path) || !isDefault || session.topAcl().equals(Acl.OPEN)) {
+      return wanted;
+    }
+    if (current != null && !Acls.isUnfinished(current.acl())) {
+      return wanted.withAcl(current.acl());
+    }
+    plan.madePrivate(path);
+    return wanted.withAcl(session.topAcl());
+  }
+
   public void create(Znode wanted) {
     open(wanted, null).actions.add(Action.CREATE);
   }
@@ -107,7 +125,7 @@ public final class Planner {
         path = Paths.parent(path)) {
       missing.push(path);
     }
-    missing.forEach(path -> create(session.keepPrivate(Znode.of(path, null, acl), null)));
+    missing.forEach(path -> create(keepPrivate(Znode.of(path, null, acl), null)));
     return missing.size();
   }
 

@@ -49,20 +49,6 @@ public interface TreeSession {
   /** Returns the ACL for a new child of the servers' root; see {@link TopZnodes}. Blocks. */
   List<Acl> topAcl();
 
-  /**
-   * Returns a znode as an import or a copy writes it. The open ACL is every client's default, so it
-   * doesn't count as given for a child of a protected root.
-   */
-  default Znode keepPrivate(Znode wanted, @Nullable Znode current) {
-    String path = chroot().isEmpty() ? wanted.path() : TreePaths.absolute(chroot(), wanted.path());
-    boolean isDefault = wanted.acl().isEmpty() || Acl.permanent(wanted.acl()).equals(Acl.OPEN);
-    if (!TopZnodes.isTop(path) || !isDefault || topAcl().equals(Acl.OPEN)) {
-      return wanted;
-    }
-    return wanted.withAcl(
-        current == null || Acls.isUnfinished(current.acl()) ? topAcl() : current.acl());
-  }
-
   /** Identifies the work on a subtree. Only equal jobs share the identity of a writer. */
   default String job(String top) {
     return chroot().isEmpty() ? top : TreePaths.absolute(chroot(), top);

@@ -125,6 +125,7 @@ public final class CopyCommand implements Callable<Integer> {
       PlanCheck.keepsWithdrawals(copy.comparison().plan(), into);
       CopyReport report = new CopyReport(copy, out);
       report.plan(path, from.servers(), destinationPath, into.servers());
+      copy.comparison().plan().privacyNotice().ifPresent(this::tell);
       boolean writes = !dryRun && copy.steps() > 0;
       if (writes) {
         confirm(copy);
