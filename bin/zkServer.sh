@@ -123,6 +123,11 @@ is_our_server() {
 # Sets `pid` to the process id in the file, or to an empty string if this server isn't running with that id.
 read_pid() {
   pid=
+  # The operators of "test" can't tell a missing file from a closed directory.
+  if [[ $(LC_ALL=C cat -- "$ZOOPIDFILE" 2>&1) == *'Permission denied' ]]; then
+    echo "$(id -un) can't read $ZOOPIDFILE. Run this as the server's user." >&2
+    exit 1
+  fi
   [ ! -f "$ZOOPIDFILE" ] || read -r pid <"$ZOOPIDFILE" || true
   case $pid in
     '' | *[!0-9]*) pid= ;;

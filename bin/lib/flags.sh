@@ -116,12 +116,16 @@ jmx_flags() {
       "-Dcom.sun.management.jmxremote.authenticate=${JMXAUTH:-false}"
       "-Dcom.sun.management.jmxremote.ssl=${JMXSSL:-false}")
     [ -z "${JMXHOSTNAME:-}" ] || jmx+=("-Djava.rmi.server.hostname=$JMXHOSTNAME")
+    # The operator's flags override the variables.
+    local auth=${JMXAUTH:-} name=${JMXHOSTNAME:-}
+    [[ ! $asked =~ .*-Dcom\.sun\.management\.jmxremote\.authenticate=([^[:space:]]*) ]] || auth=${BASH_REMATCH[1]}
+    [[ ! $asked =~ .*-Djava\.rmi\.server\.hostname=([^[:space:]]*) ]] || name=${BASH_REMATCH[1]}
     # The JVM takes every other word for false.
-    case ${JMXAUTH:-} in [Tt][Rr][Uu][Ee]) return 0 ;; esac
-    if [ -z "${JMXHOSTNAME:-}" ]; then
+    case $auth in [Tt][Rr][Uu][Ee]) return 0 ;; esac
+    if [ -z "$name" ]; then
       jmx+=(-Dcom.sun.management.jmxremote.host=127.0.0.1 -Djava.rmi.server.hostname=127.0.0.1)
-    elif [[ $JMXHOSTNAME =~ ^(localhost|127\.[0-9.]+|::1)$ ]]; then
-      jmx+=("-Dcom.sun.management.jmxremote.host=$JMXHOSTNAME")
+    elif [[ $name =~ ^(localhost|127\.[0-9.]+|::1)$ ]]; then
+      jmx+=("-Dcom.sun.management.jmxremote.host=$name")
     else
       echo "JMX port $JMXPORT has no authentication: a client that reaches it can run code as this server's user." \
         "Protect it with a firewall, or set JMXAUTH=true and JMXSSL=true." >&2

@@ -41,7 +41,7 @@ public final class RealDisk implements Disk {
     this.ofNewFiles = ofNewFiles;
   }
 
-  /** Creates new files with the read permissions of {@code file}. */
+  /** Creates new files with the permissions of {@code file}, whatever the umask is. */
   public static RealDisk withPermissionsOf(Path file) throws IOException {
     return new RealDisk(hasModes(file) ? Files.getPosixFilePermissions(file) : null);
   }
@@ -93,12 +93,21 @@ public final class RealDisk implements Disk {
 
   @Override
   public DiskFile create(Path path) throws IOException {
-    return new RealFile(
+    FileChannel channel =
         FileChannel.open(
             path,
             Set.of(
                 StandardOpenOption.CREATE_NEW, StandardOpenOption.READ, StandardOpenOption.WRITE),
-            modeOfNew(path, false)));
+            modeOfNew(path, false));
+    try {
+      if (ofNewFiles != null && !Files.getPosixFilePermissions(path).equals(ofNewFiles)) {
+        Files.setPosixFilePermissions(path, ofNewFiles);
+      }
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
+    return new RealFile(channel);
   }
 
   @Override

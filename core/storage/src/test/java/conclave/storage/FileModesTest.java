@@ -50,6 +50,17 @@ class FileModesTest {
   }
 
   @Test
+  void aConfigurationKeepsItsModeDespiteTheUmask() throws IOException {
+    Path config = Files.createFile(top.resolve("zoo.cfg"));
+    Set<PosixFilePermission> mode = PosixFilePermissions.fromString("rw-rw-rw-");
+    Files.setPosixFilePermissions(config, mode);
+
+    RealDisk.withPermissionsOf(config).create(top.resolve("zoo.cfg.tmp")).close();
+
+    assertThat(Files.getPosixFilePermissions(top.resolve("zoo.cfg.tmp"))).isEqualTo(mode);
+  }
+
+  @Test
   void newDataDirectoryIsPrivate() throws IOException {
     Files.setPosixFilePermissions(top, PosixFilePermissions.fromString("rwxrwxrwx"));
 

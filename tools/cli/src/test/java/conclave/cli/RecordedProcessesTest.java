@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +87,24 @@ class RecordedProcessesTest {
     started.add(process);
     Files.writeString(pidFile, process.pid() + "\n");
     return process;
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"data", "data/zookeeper_server.pid"})
+  @Tag("full")
+  void anUnreadablePidFileIsNoProofOfAStoppedServer(String closed) throws Exception {
+    record("conclave.cli.Main server zoo.cfg");
+    environment.put("ZOOPIDFILE", pidFile.toString());
+    List<Object> words = new ArrayList<>(List.of(home + "/bin/zkServer.sh", "stop", "./zoo.cfg"));
+    if (System.getProperty("user.name").equals("root")) {
+      words.addAll(0, List.of("setpriv", "--bounding-set=-dac_override,-dac_read_search"));
+    }
+    Files.setPosixFilePermissions(home.resolve(closed), Set.of());
+
+    Command.Result result = command(words).runMerged();
+
+    Files.setPosixFilePermissions(home.resolve(closed), Set.of(PosixFilePermission.values()));
+    assertThat(result.expect(1)).contains("can't read " + pidFile);
   }
 
   @ParameterizedTest

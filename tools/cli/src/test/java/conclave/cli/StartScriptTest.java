@@ -127,6 +127,17 @@ class StartScriptTest {
     assertThat(called.said()).isEmpty();
   }
 
+  /** Logback and the JVM create their files with the umask. */
+  @ParameterizedTest
+  @CsvSource({"server, 0027", "etcd, 0027", "get, 0022"})
+  void aServersUmaskExcludesOtherUsers(String command, String umask) throws Exception {
+    Files.writeString(home.resolve("jdk/bin/java"), "#!/bin/sh\numask\n");
+    Path before = Files.writeString(home.resolve("before.sh"), "umask 022\n");
+
+    assertThat(call(Map.of("BASH_ENV", before.toString()), command).arguments())
+        .containsExactly(umask);
+  }
+
   @Test
   void invalidHeapSizeIsRefused() throws Exception {
     Called refused = call(2, Map.of("ZK_SERVER_HEAP", "4g"), "server");
@@ -503,6 +514,15 @@ class StartScriptTest {
       assertThat(called.said()).isEmpty();
     }
     assertThat(jmx(call(Map.of("JMXPORT", "9010", "JMXAUTH", "TRUE"), "server"))).hasSize(4);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-Djava.rmi.server.hostname=zk1", JMX + ".authenticate=true"})
+  void theJvmsFlagsOpenTheJmxPortLikeTheirVariables(String flag) throws Exception {
+    Called called = call(Map.of("JMXPORT", "9010", "SERVER_JVMFLAGS", flag), "server");
+
+    assertThat(called.arguments()).contains(flag).noneMatch(each -> each.endsWith("127.0.0.1"));
+    assertThat(called.said().contains("no authentication")).isEqualTo(flag.endsWith("zk1"));
   }
 
   @Test
