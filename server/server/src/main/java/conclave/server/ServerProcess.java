@@ -3,6 +3,7 @@ package conclave.server;
 import conclave.server.admin.DaemonThreads;
 import conclave.server.admin.LogQueue;
 import conclave.server.auth.ServerNames;
+import conclave.server.config.EtcdMember;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.TlsPort;
 import conclave.server.host.FullDisk;
@@ -131,7 +132,12 @@ public final class ServerProcess implements FatalErrorHandler {
     if (!ensemble.isDistributed() || isTlsRequired || security.serverRequiresSasl()) {
       return Optional.empty();
     }
-    if (config.ports().etcd().member() != null) {
+    EtcdMember member = config.ports().etcd().member();
+    if (member != null) {
+      List<ServerConfig.Listener> listeners = member.peerListeners();
+      if (!listeners.isEmpty() && listeners.stream().allMatch(ServerConfig.Listener::isLoopback)) {
+        return Optional.empty();
+      }
       return Optional.of(
           "Any host that reaches the peer port can join the ensemble, and read and change all data. "
               + "Protect it with a firewall, or with https:// and --peer-trusted-ca-file.");

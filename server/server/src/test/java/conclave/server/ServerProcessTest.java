@@ -47,6 +47,11 @@ final class ServerProcessTest {
     assertThat(openPorts(ensemble + sasl + "quorum.auth.serverRequireSasl=true\n")).isEmpty();
     assertThat(openPorts(ensemble + "sslQuorum=true\n")).isEmpty();
     assertThat(openPorts(alone)).isEmpty();
+    String etcd =
+        ensemble.replace(":388", ":288")
+            + "standaloneEnabled=false\netcdClientPort=2379\netcdName=b\netcdPeerUrls=http://";
+    assertThat(openPorts(etcd + "0.0.0.0:2889\n")).get().asString().contains("the peer port");
+    assertThat(openPorts(etcd + "127.0.0.1:2889\n")).isEmpty();
   }
 
   @Test

@@ -96,6 +96,11 @@ final class TlsTranslation {
     if (arguments.isGiven(flags + "trusted-ca-file")) {
       addFile(keys + "trustStore.location", flags + "trusted-ca-file");
       settings.set(keys + "trustStore.type", "PEM");
+    } else if (arguments.needsCertificates(flags) && listFlags(flags).isEmpty()) {
+      arguments.refuse(
+          flags + "client-cert-auth",
+          "it would admit any certificate of a public CA; name your own CA by --%strusted-ca-file"
+              .formatted(flags));
     }
     settings.set(keys + "clientAuth", arguments.needsCertificates(flags) ? "need" : "none");
     addAllowedNames(keys, flags);

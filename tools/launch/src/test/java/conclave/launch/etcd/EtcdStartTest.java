@@ -138,6 +138,8 @@ class EtcdStartTest {
           --listen-client-urls=unix://socket      | Unix sockets
           --listen-client-urls=https://h:1        | --cert-file is missing
           --listen-client-urls=https://h:1 --cert-file=DIR/no | can't read it
+          --listen-client-urls=https://h:1 --client-cert-auth | name your own CA by --trusted-ca-file
+          --listen-peer-urls=https://h:1 --peer-client-cert-auth | name your own CA by --peer-trusted-ca-file
           --initial-cluster=a=http://h:1          | no member with the --name default
           --initial-cluster=default=https://h:1   | use the scheme of this member's URL
           --initial-cluster=default=http://h:1,a=http://H:1 | the same URL
