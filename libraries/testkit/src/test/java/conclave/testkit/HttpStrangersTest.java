@@ -66,7 +66,15 @@ class HttpStrangersTest {
         assertThat(answer(admin, "GET /metrics", host)).contains(" 200 ");
         assertThat(answer(etcd, "GET /readyz", host)).contains(" 200 ");
       }
-      for (String host : List.of("LOCALHOST:1", "[::1]:8080", "10.0.0.1", "proxy.example:443")) {
+      for (String host :
+          List.of(
+              "LOCALHOST:1",
+              "localhost.",
+              "app.localhost",
+              "localhost.localdomain",
+              "[::1]:8080",
+              "10.0.0.1",
+              "proxy.example:443")) {
         assertThat(answer(admin, "GET /commands/srvr", host)).contains(" 200 ");
         assertThat(answer(etcd, "GET /version", host)).contains(" 200 ");
       }

@@ -4,6 +4,7 @@ import io.netty.util.NetUtil;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -12,6 +13,10 @@ import java.util.stream.Collectors;
  * as their {@code Host}.
  */
 public final class HostNames {
+  /** Names that no website can own: those of RFC 6761, and the usual ones of /etc/hosts. */
+  private static final Pattern LOCALHOST =
+      Pattern.compile("(.+\\.)?localhost\\.?|localhost\\.localdomain|ip6-localhost");
+
   private final Set<String> names;
 
   /** IP addresses and {@code localhost} needn't be listed. */
@@ -30,7 +35,7 @@ public final class HostNames {
   public boolean admit(RequestHead request) {
     String host = of(request);
     return host.isEmpty()
-        || host.equals("localhost")
+        || LOCALHOST.matcher(host).matches()
         || names.contains(host)
         || NetUtil.isValidIpV4Address(host)
         || NetUtil.isValidIpV6Address(host);

@@ -69,6 +69,18 @@ final class StrangersTest {
   }
 
   @Test
+  void aPortOnLoopbackAnswersForTheMachinesNameWithoutALookUp() throws Exception {
+    Command server = other.onServer(conclave(), "server", "--data", home.resolve("data"));
+    start(server.variable("HOSTNAME", "desk.example"), "stop ");
+    String ruok = "http://127.0.0.1:8080/commands/ruok";
+
+    for (String host : List.of("desk.example", "desk")) {
+      other.onServer("curl", "-fs", "-H", "Host: " + host, ruok).run().orFail();
+    }
+    other.onServer("curl", "-fs", "-H", "Host: evil.example", ruok).run().expect(22);
+  }
+
+  @Test
   void anotherHostSeesNoNamesOfKeysWhosePortIsOnLoopback() throws Exception {
     startStandalone("etcdClientPort=2379");
     other.onServer("etcdctl", "--endpoints=127.0.0.1:2379", "put", "/local/a", "v").run().orFail();
@@ -128,6 +140,18 @@ final class StrangersTest {
     startMember(2, allowed);
     Await.until("a leader", 60_000, () -> again.log().contains("serving=ALL"));
     other.command(backup("allowed")).run().orFail();
+  }
+
+  @Test
+  void aBackupComesFromAMembersHostWhoseSourceAddressIsNotListed() throws Exception {
+    other.command("ip", "addr", "add", "10.9.0.3/24", "dev", "eth0").run().orFail();
+    String line = "server.3=10.9.0.3:2888:3888";
+    ChildProcess first = startMember(1, line);
+    startMember(2, line);
+    Await.until("a leader", 60_000, () -> first.log().contains("serving=ALL"));
+    start(other.command(member(3, line)), "serving=ALL");
+
+    other.command(backup("own")).run().orFail();
   }
 
   @Test

@@ -676,7 +676,7 @@ public final class Settings {
           .help("The server runs the [AdminServer](../operate/monitoring.md#adminserver).");
   public static final Setting<String> ADMIN_SERVER_ADDRESS =
       ALL.property("admin.serverAddress", text("0.0.0.0", "host"))
-          .note("If all client ports are on loopback, the default is their address.")
+          .note("If all client ports are on loopback, the default is `127.0.0.1`.")
           .help("The AdminServer listens at this address.");
   public static final Setting<List<String>> HTTP_ALLOWED_HOSTS =
       ALL.ownInFile("http.allowedHosts", list("host names"))

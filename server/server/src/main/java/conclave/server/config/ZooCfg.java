@@ -595,14 +595,13 @@ public final class ZooCfg {
     }
   }
 
-  /** Returns the address of the first client port if all are on loopback; otherwise null. */
-  private static @Nullable String loopbackOf(Ports ports) {
+  private static boolean areAllOnLoopback(Ports ports) {
     List<Listener> all =
         Stream.concat(
                 Stream.of(ports.client(), ports.secureClient()).filter(Objects::nonNull),
                 ports.etcd().listeners().stream().map(EtcdListener::address))
             .toList();
-    return !all.isEmpty() && all.stream().allMatch(Listener::isLoopback) ? all.get(0).host() : null;
+    return !all.isEmpty() && all.stream().allMatch(Listener::isLoopback);
   }
 
   private AdminServer adminServer(Ports ports) {
@@ -611,7 +610,7 @@ public final class ZooCfg {
     boolean followsClients = enabled && !options.text(Settings.ADMIN_SERVER_ADDRESS).isGiven();
     return new AdminServer(
         enabled,
-        followsClients ? Objects.requireNonNullElse(loopbackOf(ports), address) : address,
+        followsClients && areAllOnLoopback(ports) ? "127.0.0.1" : address,
         port(Settings.ADMIN_SERVER_PORT, enabled),
         options.text(Settings.ADMIN_SERVER_PORT).isGiven(),
         options.get(Settings.ADMIN_IDLE_TIMEOUT),

@@ -22,9 +22,13 @@ public final class LocalHosts {
   /** Lets the routes refuse other names. */
   public static Routes check(Routes routes, ServerView view) {
     ServerConfig config = view.config();
-    String machine = view.environment().values().getOrDefault("host.name", "");
     List<String> names = new ArrayList<>(config.get(Settings.HTTP_ALLOWED_HOSTS));
-    names.addAll(List.of(machine, machine.split("\\.", 2)[0], config.adminServer().address()));
+    names.add(config.adminServer().address());
+    // The canonical name is localhost if the machine's own name leads to 127.0.0.1.
+    String canonical = view.environment().values().getOrDefault("host.name", "");
+    for (String machine : List.of(canonical, System.getenv().getOrDefault("HOSTNAME", ""))) {
+      names.addAll(List.of(machine, machine.split("\\.", 2)[0]));
+    }
     ServerConfig.Etcd etcd = config.ports().etcd();
     etcd.listeners().stream()
         .map(listener -> listener.address().host())

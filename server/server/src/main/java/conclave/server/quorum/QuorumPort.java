@@ -13,6 +13,7 @@ import conclave.storage.snapshot.ReceivedSnapshot;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import io.netty.util.collection.LongObjectHashMap;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -150,13 +151,29 @@ final class QuorumPort {
     if (!isObserver
         || peers.isMemberOrCaller(LearnerInfo.withoutVote(link.sid()))
         || context.security().hasTrustedCertificate(channel)
-        || login != null && login.isProven()) {
+        || login != null && login.isProven()
+        || isFromConnectedMembersHost(channel)) {
       link.admit();
       return;
     }
     link.hold();
-    AllowedHosts.include(((InetSocketAddress) channel.remoteAddress()).getAddress(), context)
+    AllowedHosts.include(addressOf(channel), context)
         .thenAcceptAsync(isAllowed -> hostChecked(link, isAllowed), context.loop());
+  }
+
+  /** A host's connections may come from another address than that in its server.N line. */
+  private boolean isFromConnectedMembersHost(Channel channel) {
+    return links.values().stream()
+        .filter(link -> context.settings().members().containsKey(link.sid()))
+        .map(PeerLink::channel)
+        .anyMatch(ofMember ->
+            ofMember != null
+                && ofMember.isActive()
+                && addressOf(ofMember).equals(addressOf(channel)));
+  }
+
+  private static InetAddress addressOf(Channel channel) {
+    return ((InetSocketAddress) channel.remoteAddress()).getAddress();
   }
 
   private static void hostChecked(PeerLink link, boolean isAllowed) {

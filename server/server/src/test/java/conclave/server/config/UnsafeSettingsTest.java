@@ -44,6 +44,14 @@ class UnsafeSettingsTest {
         .hasMessageContainingAll(" " + prefix + "trustStore.location is missing", cure);
   }
 
+  /** That is where {@code conclave health} asks. */
+  @ParameterizedTest
+  @CsvSource({"127.0.1.1, 127.0.0.1", "::1, 127.0.0.1", "10.0.0.1, 0.0.0.0"})
+  void theAdminServerOfLocalClientsHasTheUsualLoopbackAddress(String clients, String admin)
+      throws ConfigException {
+    assertThat(config("clientPortAddress=" + clients).adminServer().address()).isEqualTo(admin);
+  }
+
   @Test
   void theAdminServerAsksForNoCertificateThatItCannotCheck() throws ConfigException {
     ServerConfig config = config("protect.commands=true", "ssl.keyStore.location=/k");
