@@ -1,5 +1,7 @@
 package conclave.server.config;
 
+import static java.util.function.Predicate.not;
+
 import conclave.server.config.ServerConfig.Store;
 import conclave.server.config.ServerConfig.StoreType;
 import conclave.server.config.ServerConfig.Tls;
@@ -55,14 +57,13 @@ final class TlsSettings {
     }
     SettingText protocol = options.text(here(Settings.SSL_PROTOCOL));
     SettingText protocols = options.text(here(Settings.SSL_ENABLED_PROTOCOLS));
-    SettingText cipherSuites = options.text(here(Settings.SSL_CIPHERSUITES));
     // TLS isn't a version here: it stands for all versions that the JVM enables.
     if (!protocol.text("").equals("TLS")) {
       List<String> one = Stream.ofNullable(protocol.textOrNull()).toList();
-      checkTls(protocol, one, SSLParameters::getProtocols);
+      checkProtocols(protocol, one);
     }
-    checkTls(protocols, protocols.list(), SSLParameters::getProtocols);
-    checkTls(cipherSuites, cipherSuites.list(), SSLParameters::getCipherSuites);
+    checkProtocols(protocols, protocols.list());
+    List<String> cipherSuites = cipherSuites();
     boolean verify = options.get(here(Settings.SSL_HOSTNAME_VERIFICATION));
     Store keys = store(Settings.KEY_STORE);
     Store trust = store(Settings.TRUST_STORE);
@@ -71,7 +72,7 @@ final class TlsSettings {
         either(store(Settings.SERVER_TRUST_STORE), trust),
         protocol.textOrNull(),
         protocols.list(),
-        cipherSuites.list(),
+        cipherSuites,
         verify,
         options.get(here(Settings.SSL_CLIENT_HOSTNAME_VERIFICATION)) && verify,
         options.get(here(Settings.SSL_ALLOW_REVERSE_DNS_LOOKUP)),
@@ -116,19 +117,38 @@ final class TlsSettings {
     return flag.text("").equalsIgnoreCase("true");
   }
 
-  /** Refuses names that this JVM's TLS doesn't support. */
-  private static void checkTls(
-      SettingText setting, List<String> names, Function<SSLParameters, String[]> kind) {
+  /** Each release of Java drops old suites, so one supported suite is enough. */
+  private List<String> cipherSuites() {
+    SettingText setting = options.text(here(Settings.SSL_CIPHERSUITES));
+    if (setting.list().isEmpty()) {
+      return List.of();
+    }
+    List<String> known = supported(SSLParameters::getCipherSuites);
+    List<String> usable = setting.list().stream().filter(known::contains).toList();
+    List<String> unknown = setting.list().stream().filter(not(known::contains)).toList();
+    if (usable.isEmpty()) {
+      setting.refuse("this JVM supports " + String.join(", ", known));
+    } else if (!unknown.isEmpty()) {
+      setting.warn("has suites that this JVM lacks; left out: " + String.join(", ", unknown));
+    }
+    return usable;
+  }
+
+  private static void checkProtocols(SettingText setting, List<String> names) {
     if (names.isEmpty()) {
       return;
     }
+    List<String> known = supported(SSLParameters::getProtocols);
+    if (!known.containsAll(names)) {
+      setting.refuse("this JVM supports " + String.join(", ", known));
+    }
+  }
+
+  private static List<String> supported(Function<SSLParameters, String[]> kind) {
     try {
-      List<String> known = List.of(kind.apply(SSLContext.getDefault().getSupportedSSLParameters()));
-      if (!known.containsAll(names)) {
-        setting.refuse("this JVM supports " + String.join(", ", known));
-      }
+      return List.of(kind.apply(SSLContext.getDefault().getSupportedSSLParameters()));
     } catch (NoSuchAlgorithmException e) {
-      setting.refuse("this JVM doesn't support TLS (" + e.getMessage() + ")");
+      return List.of("no TLS (" + e.getMessage() + ")");
     }
   }
 

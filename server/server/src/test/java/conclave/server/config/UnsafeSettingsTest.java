@@ -44,6 +44,18 @@ class UnsafeSettingsTest {
         .hasMessageContainingAll(" " + prefix + "trustStore.location is missing", cure);
   }
 
+  /** Each release of Java drops old suites, which stay in operators' lists. */
+  @Test
+  void aCipherSuiteThatTheJvmLacksIsLeftOutIfAnotherOneRemains() throws ConfigException {
+    String old = "TLS_RSA_WITH_AES_128_GCM_SHA256";
+    ServerConfig config = config("ssl.ciphersuites=TLS_AES_128_GCM_SHA256," + old);
+
+    assertThat(config.clientTls().cipherSuites()).containsExactly("TLS_AES_128_GCM_SHA256");
+    assertThat(config.warnings()).anyMatch(warning -> warning.endsWith("left out: " + old));
+    assertThatThrownBy(() -> config("ssl.ciphersuites=" + old))
+        .hasMessageContaining("this JVM supports");
+  }
+
   /** That is where {@code conclave health} asks. */
   @ParameterizedTest
   @CsvSource({"127.0.1.1, 127.0.0.1", "::1, 127.0.0.1", "10.0.0.1, 0.0.0.0"})
