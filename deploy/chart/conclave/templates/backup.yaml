@@ -1,6 +1,7 @@
 {{- if .Values.backup.enabled }}
-{{- if not (or .Values.networkPolicy.enabled (include "conclave.usesTls" .) (hasKey (.Values.config | default dict) "quorum.allowedHosts")) }}
-{{- fail "without TLS and the network policy, the members refuse the backup: list the pods' address range in config.quorum.allowedHosts" }}
+{{- $dialsWithTls := and (include "conclave.usesTls" .) (ne .Values.tls.quorum "accept") }}
+{{- if not (or .Values.networkPolicy.enabled $dialsWithTls (hasKey (.Values.config | default dict) "quorum.allowedHosts")) }}
+{{- fail "without TLS between members and the network policy, the members refuse the backup: list the pods' address range in config.quorum.allowedHosts" }}
 {{- end }}
 {{- $backup := .Values.backup }}
 {{- if and (hasPrefix "/" $backup.repository) (not $backup.existingClaim) }}

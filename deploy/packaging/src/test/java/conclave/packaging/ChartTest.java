@@ -85,6 +85,7 @@ class ChartTest {
     "recover=other-1:5d1c0f7a93b2e847, names no pod of this release",
     "backup.enabled=true, backup.repository",
     "'backup.enabled=true,backup.repository=s3://b/zk,networkPolicy.enabled=false', allowedHosts",
+    "'backup.enabled=true,backup.repository=s3://b/zk,networkPolicy.enabled=false,tls.enabled=true,tls.existingSecret=a,tls.quorum=accept', allowedHosts",
     "config.standaloneEnabled=true, the chart depends on it"
   })
   void unsoundValuesAreRefused(String value, String message) throws Exception {
