@@ -27,7 +27,8 @@ final class Create2InMultiTest extends EnsembleTests {
   }
 
   @Test
-  void theLastReleaseStillAnswersWithAStat() throws IOException {
+  void theLastReleaseStillAnswersWithAStat() throws Exception {
+    ReleaseBuild.V0_7_0.ensureBuilt();
     Ensemble ensemble = start(Mix.of("LCC"));
     ensemble.makeLead(3);
 
