@@ -156,7 +156,8 @@ final class MixedRolesRun implements AutoCloseable {
   private boolean answers(int sid) {
     clients.forEach(PipeliningClient::throwIfFailed);
     assertThat(ensemble.server(sid).alive()).as("server %d is alive", sid).isTrue();
-    try (Wire wire = Wire.session(ensemble.server(sid))) {
+    try (Wire wire = Wire.open(ensemble.server(sid))) {
+      PipeliningClient.shake(ensemble.server(sid), wire, Handshake.fresh());
       wire.ok(PipelinedRequests.CREATE_EPHEMERAL.request());
       wire.ok(PipelinedRequests.SYNC.request());
       wire.endSession();

@@ -6,6 +6,7 @@ import conclave.compat.PipelinedRequests.Expected;
 import conclave.harness.FailureEvidence;
 import java.io.EOFException;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -23,8 +24,10 @@ import org.jspecify.annotations.Nullable;
  * expiry can't hide a missing reply.
  */
 final class PipeliningClient implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(PipeliningClient.class.getName());
   private static final int SHORT_TIMEOUT_MS = 1_000;
   private static final int MAX_BATCH = 20;
+  private static final int ZOOKEEPER_HANDSHAKE_LIMIT_MS = 20_000;
 
   /** Limits the load, and the rate of connection attempts while a member is down. */
   private static final long PAUSE_NANOS = Duration.ofMillis(50).toNanos();
@@ -68,6 +71,26 @@ final class PipeliningClient implements AutoCloseable {
     this.random = new Random(seed);
     this.thread = new Thread(this::work, "client of server " + home);
     thread.setDaemon(true);
+  }
+
+  /**
+   * Sends a handshake. A ZooKeeper member that loses its leader can miss a connection that it is
+   * just accepting, and then neither answers nor closes it ({@code Learner.shutdown}). So an
+   * unanswered request for a new session counts as a closed connection there, and is repeated.
+   */
+  static Session shake(ServerProcess server, Wire wire, Handshake handshake) throws IOException {
+    if (!server.target().isApache() || handshake.sessionId() != 0) {
+      return wire.shake(handshake);
+    }
+    wire.readLimitMs(ZOOKEEPER_HANDSHAKE_LIMIT_MS);
+    try {
+      Session session = wire.shake(handshake);
+      wire.readLimitMs(Wire.READ_LIMIT_MS);
+      return session;
+    } catch (SocketTimeoutException e) {
+      LOG.log(Level.WARNING, server + " hasn't answered a handshake");
+      throw new EOFException("no answer to the handshake");
+    }
   }
 
   void start() {
@@ -192,7 +215,8 @@ final class PipeliningClient implements AutoCloseable {
 
     Session shake(Handshake handshake) throws IOException {
       try {
-        return wire.shake(handshake.withLastZxidSeen(lastZxid));
+        return PipeliningClient.shake(
+            ensemble.server(sid), wire, handshake.withLastZxidSeen(lastZxid));
       } catch (SocketTimeoutException e) {
         throw unanswered("the handshake of session 0x%x".formatted(handshake.sessionId()), e);
       }
