@@ -47,6 +47,14 @@ public record KeyValue(
     return other -> Arrays.compareUnsigned(key, other.key);
   }
 
+  /** The position after all keys that begin with a prefix. */
+  static Comparable<KeyValue> after(byte[] prefix) {
+    return other -> {
+      int length = Math.min(prefix.length, other.key.length);
+      return Arrays.compareUnsigned(prefix, 0, prefix.length, other.key, 0, length) < 0 ? -1 : 1;
+    };
+  }
+
   @Override
   public int compareTo(KeyValue other) {
     return Arrays.compareUnsigned(key, other.key);

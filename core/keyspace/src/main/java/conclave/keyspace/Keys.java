@@ -7,29 +7,30 @@ import org.jspecify.annotations.Nullable;
  * All keys at one revision.
  *
  * @param digest the sum of the keys' digests
- * @param sizeBytes estimated memory
  */
-record Keys(SortedTree<KeyValue> tree, long digest, long sizeBytes) {
-  static final Keys EMPTY = new Keys(SortedTree.empty(), 0, 0);
+record Keys(SortedTree<KeyValue> tree, long digest) {
+  static final Keys EMPTY = new Keys(SortedTree.empty(), 0);
 
   /** The memory of a key beyond its bytes: objects, and its share of the tree. */
   private static final int OVERHEAD_BYTES = 110;
 
   /** The keys of a snapshot, in ascending order. */
   static Keys of(List<KeyValue> kvs) {
-    return summed(SortedTree.of(kvs), kvs, () -> {});
+    return new Keys(SortedTree.of(kvs), digestOf(kvs, () -> {}));
   }
 
-  /** A tree with the digest and the size of these keys. */
-  private static Keys summed(SortedTree<KeyValue> tree, List<KeyValue> kvs, Runnable step) {
+  private static long digestOf(List<KeyValue> kvs, Runnable step) {
     long digest = 0;
-    long sizeBytes = 0;
     for (KeyValue kv : kvs) {
       step.run();
       digest += kv.digest();
-      sizeBytes += sizeBytes(kv);
     }
-    return new Keys(tree, digest, sizeBytes);
+    return digest;
+  }
+
+  /** The estimated memory. */
+  long sizeBytes() {
+    return tree.weight();
   }
 
   @Nullable KeyValue get(byte[] key) {
@@ -43,9 +44,7 @@ record Keys(SortedTree<KeyValue> tree, long digest, long sizeBytes) {
    */
   Keys with(KeyValue kv, @Nullable KeyValue old) {
     long oldDigest = old == null ? 0 : old.digest();
-    long oldBytes = old == null ? 0 : sizeBytes(old);
-    return new Keys(
-        tree.with(kv), digest + kv.digest() - oldDigest, sizeBytes + sizeBytes(kv) - oldBytes);
+    return new Keys(tree.with(kv), digest + kv.digest() - oldDigest);
   }
 
   /** Removes adjacent keys, at least one. */
@@ -73,11 +72,11 @@ record Keys(SortedTree<KeyValue> tree, long digest, long sizeBytes) {
 
   /** Reads the removed keys or the remaining ones, whichever are fewer. */
   private Keys remaining(SortedTree<KeyValue> rest, List<KeyValue> removed, Runnable step) {
-    if (rest.size() < removed.size()) {
-      return summed(rest, rest.list(0, rest.size()), step);
-    }
-    Keys sums = summed(rest, removed, step);
-    return new Keys(rest, digest - sums.digest, sizeBytes - sums.sizeBytes);
+    return new Keys(
+        rest,
+        rest.size() < removed.size()
+            ? digestOf(rest.list(0, rest.size()), step)
+            : digest - digestOf(removed, step));
   }
 
   /** A large value counts twice, because G1 gives it whole regions. */

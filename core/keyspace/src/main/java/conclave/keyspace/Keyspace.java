@@ -119,19 +119,21 @@ public final class Keyspace {
    * @param timeMs milliseconds since 1970; the same for {@link #apply}
    */
   public Evaluation evaluate(Request request, Limits limits, long timeMs) {
-    return evaluate(request, limits, timeMs, () -> {});
+    return evaluate(request, limits, SpaceRule.quota(limits.sizeBytes()), timeMs, () -> {});
   }
 
   /** The same, and runs {@code step} for each key that a deletion handles. */
-  public Evaluation evaluate(Request request, Limits limits, long timeMs, Runnable step) {
+  public Evaluation evaluate(
+      Request request, Limits limits, SpaceRule space, long timeMs, Runnable step) {
     Refusal denial =
         request instanceof Request.As as
             ? Authorization.check(this, as.user(), as.request())
             : Authorization.check(this, "", request);
-    return denial == null ? decide(request.plain(), limits, timeMs, step) : refused(denial);
+    return denial == null ? decide(request.plain(), limits, space, timeMs, step) : refused(denial);
   }
 
-  private Evaluation decide(Request request, Limits limits, long timeMs, Runnable step) {
+  private Evaluation decide(
+      Request request, Limits limits, SpaceRule space, long timeMs, Runnable step) {
     Draft draft = new Draft(this, step);
     Execution execution = new Execution(draft, limits.visitedKeys());
     Refusal refusal = check(request, limits, execution);
@@ -151,8 +153,11 @@ public final class Keyspace {
       draft.apply(effect);
     }
     Keyspace next = draft.finish(timeMs);
-    if (next.sizeBytes() > Math.max(limits.sizeBytes(), sizeBytes())) {
-      return request instanceof Request.Import ? refused(Refusal.NO_SPACE) : outOfSpace(timeMs);
+    SpaceRule.Verdict verdict = space.judge(this, effect, next);
+    if (verdict != SpaceRule.Verdict.FITS) {
+      return verdict == SpaceRule.Verdict.REFUSED || request instanceof Request.Import
+          ? refused(Refusal.NO_SPACE)
+          : outOfSpace(timeMs);
     }
     Change change = new Change(next.revision, next.digest(), effect);
     return new Evaluation(reply == null ? reply(request, change) : reply, change, next);
@@ -410,6 +415,17 @@ public final class Keyspace {
       }
     }
     return count;
+  }
+
+  /** The number and the estimated memory of some keys, without their history and leases. */
+  public record Size(int keys, long bytes) {}
+
+  /** Returns the size of the keys that begin with a prefix, in logarithmic time. */
+  public Size sizeOfPrefix(byte[] prefix) {
+    SortedTree<KeyValue> tree = keys.tree();
+    int from = tree.indexOf(KeyValue.at(prefix));
+    int to = tree.indexOf(KeyValue.after(prefix));
+    return new Size(to - from, tree.weightBefore(to) - tree.weightBefore(from));
   }
 
   /** Single keys aren't worth a search. */

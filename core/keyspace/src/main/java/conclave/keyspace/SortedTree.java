@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A {@code Comparable<E>} is a position: an element, or a function that compares a key with an
  * element. Elements also have an index in their order, which makes counting and deleting a range
- * independent of its length.
+ * independent of its length. Nodes also know the memory of the keys below them, their weight.
  */
 final class SortedTree<E extends Comparable<E>> {
   /** The maximum number of elements or children of a node. */
@@ -55,6 +55,38 @@ final class SortedTree<E extends Comparable<E>> {
 
   int size() {
     return root == null ? 0 : root.size;
+  }
+
+  /** The memory of all keys; other elements weigh nothing. */
+  long weight() {
+    return root == null ? 0 : root.weight;
+  }
+
+  /** The weight of the elements before an index. */
+  long weightBefore(int index) {
+    if (root == null || index >= root.size) {
+      return weight();
+    }
+    long weight = 0;
+    Node<E> node = root;
+    int left = index;
+    while (node instanceof Inner<E> inner) {
+      int i = 0;
+      for (; left >= inner.children[i].size; i++) {
+        left -= inner.children[i].size;
+        weight += inner.children[i].weight;
+      }
+      node = inner.children[i];
+    }
+    return weight + weightOf(((Leaf<E>) node).elements, 0, left);
+  }
+
+  private static long weightOf(Object[] elements, int from, int to) {
+    long weight = 0;
+    for (int i = from; i < to; i++) {
+      weight += elements[i] instanceof KeyValue kv ? Keys.sizeBytes(kv) : 0;
+    }
+    return weight;
   }
 
   /** The number of elements before a position. */
@@ -207,8 +239,11 @@ final class SortedTree<E extends Comparable<E>> {
     /** Kept in leaves, too, which saves a search one cache miss for each comparison. */
     final E first;
 
-    Node(int size, E first) {
+    final long weight;
+
+    Node(int size, long weight, E first) {
       this.size = size;
+      this.weight = weight;
       this.first = first;
     }
 
@@ -259,9 +294,13 @@ final class SortedTree<E extends Comparable<E>> {
   private static final class Leaf<E extends Comparable<E>> extends Node<E> {
     private final Object[] elements;
 
-    @SuppressWarnings("unchecked") // Only elements are stored.
     Leaf(Object[] elements) {
-      super(elements.length, (E) elements[0]);
+      this(elements, weightOf(elements, 0, elements.length));
+    }
+
+    @SuppressWarnings("unchecked") // Only elements are stored.
+    Leaf(Object[] elements, long weight) {
+      super(elements.length, weight, (E) elements[0]);
       this.elements = elements;
     }
 
@@ -315,14 +354,18 @@ final class SortedTree<E extends Comparable<E>> {
     Node<E> with(E element) {
       int index = indexOf(element);
       int replaced = holds(element, index) ? 1 : 0;
-      return new Leaf<>(replace(elements, index, index + replaced, new Object[] {element}));
+      return replaced(index, index + replaced, element);
+    }
+
+    private Node<E> replaced(int from, int to, Object... inserted) {
+      return new Leaf<>(
+          replace(elements, from, to, inserted),
+          weight - weightOf(elements, from, to) + weightOf(inserted, 0, inserted.length));
     }
 
     @Override
     @Nullable Node<E> without(int from, int to) {
-      return to - from == elements.length
-          ? null
-          : new Leaf<>(replace(elements, from, to, new Object[0]));
+      return to - from == elements.length ? null : replaced(from, to);
     }
 
     @Override
@@ -364,7 +407,11 @@ final class SortedTree<E extends Comparable<E>> {
     }
 
     Inner(Node<E>[] children, int size) {
-      super(size, children[0].first);
+      this(children, size, weightOf(children));
+    }
+
+    Inner(Node<E>[] children, int size, long weight) {
+      super(size, weight, children[0].first);
       this.children = children;
     }
 
@@ -374,6 +421,14 @@ final class SortedTree<E extends Comparable<E>> {
         size += node.size;
       }
       return size;
+    }
+
+    private static <E extends Comparable<E>> long weightOf(Node<E>[] nodes) {
+      long weight = 0;
+      for (Node<E> node : nodes) {
+        weight += node.weight;
+      }
+      return weight;
     }
 
     @Override
@@ -436,7 +491,9 @@ final class SortedTree<E extends Comparable<E>> {
         parts = changed.split(element);
       }
       return new Inner<>(
-          replace(children, index, index + 1, parts), size - old.size + changed.size);
+          replace(children, index, index + 1, parts),
+          size - old.size + changed.size,
+          weight - old.weight + changed.weight);
     }
 
     @Override

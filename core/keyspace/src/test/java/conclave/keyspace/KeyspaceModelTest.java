@@ -58,6 +58,7 @@ class KeyspaceModelTest {
   private static void assertSame(Keyspace keyspace, Model model) {
     assertThat(keyspace.revision()).isEqualTo(model.revision);
     assertThat(keyspace.compactRevision()).isEqualTo(model.compacted);
+    KeyspaceTest.assertSizesOfPrefixes(keyspace);
     long first = Math.max(1, model.compacted);
     List<Event> events = new ArrayList<>();
     for (long revision = model.revision; revision >= first; revision--) {

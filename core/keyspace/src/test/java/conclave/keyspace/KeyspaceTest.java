@@ -470,4 +470,46 @@ class KeyspaceTest {
     assertThat((double) (Heap.liveBytes() - before) / keyspace.historyBytes())
         .isBetween(0.75, 1.15);
   }
+
+  static void assertSizesOfPrefixes(Keyspace keyspace) {
+    List<KeyValue> all = List.copyOf(keyspace.keyList());
+    for (int i = 0; i < all.size(); i += 1 + all.size() / 10) {
+      for (int length = 0; length <= all.get(i).key().length; length++) {
+        byte[] prefix = Arrays.copyOf(all.get(i).key(), length);
+        List<KeyValue> inside =
+            all.stream()
+                .filter(kv -> kv.key().length >= prefix.length)
+                .filter(kv -> Arrays.equals(Arrays.copyOf(kv.key(), prefix.length), prefix))
+                .toList();
+        assertThat(keyspace.sizeOfPrefix(prefix))
+            .isEqualTo(
+                new Keyspace.Size(
+                    inside.size(), inside.stream().mapToLong(Keyspace::sizeBytes).sum()));
+      }
+    }
+  }
+
+  @Test
+  void sizesOfPrefixesFollowChangesOfADeepTree() {
+    Random random = new Random(1);
+    Keyspace keys = Keyspace.EMPTY;
+    for (int i = 1; i <= 6000; i++) {
+      byte[] key = {(byte) (254 + random.nextInt(3)), (byte) random.nextInt(), (byte) i};
+      Request request =
+          i % 40 == 0
+              ? new Request.DeleteRange(
+                  new KeyRange(key, new byte[] {key[0], (byte) (key[1] + 2)}), false)
+              : i % 1000 == 1
+                  ? new Request.LeaseGrant(1, 60)
+                  : i % 1000 == 999
+                      ? new Request.LeaseRevoke(1)
+                      : new Request.Put(
+                          key, new byte[i % 50], i % 3 == 0 ? 1 : 0, false, false, false);
+      keys = keys.evaluate(request, Limits.DEFAULT, i).next();
+      if (i % 1500 == 0) {
+        assertSizesOfPrefixes(keys);
+      }
+    }
+    assertThat(keys.keyCount()).isGreaterThan(32 * 32);
+  }
 }

@@ -27,15 +27,23 @@ final class Applier {
   private final Tree tree;
   private final Sessions sessions;
   private final Quotas quotas;
+  private final TenantTable tenants;
   private final ReplicatedKeys keys;
   private final Stats stats;
   private final Function<String, List<List<Acl>>> aclsAbove;
   private WatchTable[] watches = {};
 
-  Applier(Tree tree, Sessions sessions, Quotas quotas, ReplicatedKeys keys, Ancestors ancestors) {
+  Applier(
+      Tree tree,
+      Sessions sessions,
+      Quotas quotas,
+      TenantTable tenants,
+      ReplicatedKeys keys,
+      Ancestors ancestors) {
     this.tree = tree;
     this.sessions = sessions;
     this.quotas = quotas;
+    this.tenants = tenants;
     this.keys = keys;
     this.aclsAbove = ancestors::acls;
     this.stats = new Stats(tree);
@@ -104,6 +112,7 @@ final class Applier {
             header.zxid(),
             header.timeMs());
     quotas.created(path, length(txn.data()));
+    tenants.changed(path);
     if (ReplicatedKeys.isStoredIn(path, txn.acl())) {
       keys.apply(header, txn.data());
     }
@@ -201,6 +210,7 @@ final class Applier {
     int bytes = Math.max(0, Content.dataLength(node.content));
     tree.delete(path, node);
     quotas.deleted(path, bytes);
+    tenants.changed(path);
   }
 
   /** The znode at a path, unless it was created after this transaction. */
@@ -217,6 +227,7 @@ final class Applier {
     int bytes = Math.max(0, Content.dataLength(node.content));
     tree.setData(txn.path(), node, txn.data(), txn.version(), header.zxid(), header.timeMs());
     quotas.changed(txn.path(), length(txn.data()) - bytes);
+    tenants.changed(txn.path());
     if (ReplicatedKeys.isStoredIn(txn.path(), tree.acl(node))) {
       keys.apply(header, txn.data());
     } else if (isWatched()) {

@@ -1,5 +1,7 @@
 package conclave.state;
 
+import conclave.protocol.tenant.TenantLimit;
+
 /** Receives events for the operator, because the state machine itself doesn't log. */
 public interface Notices {
 
@@ -17,11 +19,20 @@ public interface Notices {
   default void limitExceeded(long sessionId, String what, long wouldBe, long limit) {}
 
   /**
-   * A client quota has a part that sets no limit: an unknown key, or a value that is no number.
+   * A session's write was refused because the tree is full.
    *
-   * @param name of its clients
+   * @param branch the large branch that contains its path; the root if that is no single branch
+   * @param what includes the name of the setting
    */
-  default void clientQuotaMalformed(String name) {}
+  default void treeRefused(long sessionId, String branch, String what, long wouldBe, long limit) {
+    limitExceeded(sessionId, what, wouldBe, limit);
+  }
+
+  /** A write of znodes or keys was refused because of a tenant's limit on bytes or entries. */
+  default void tenantRefused(String tenant, TenantLimit what, long wouldBe, long limit) {}
+
+  /** The data for a quota or a tenant was refused, because a part of it would have no effect. */
+  default void limitsMalformed(long sessionId, String path) {}
 
   /** The tree's digest after a transaction differs from the one that the leader computed. */
   default void digestMismatch(long zxid, long expected, long actual) {}

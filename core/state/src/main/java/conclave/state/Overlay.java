@@ -24,6 +24,9 @@ final class Overlay {
   /** Ancestors up to this length are looked up one by one, so that short paths need no index. */
   private static final int SHORT_PATH = 128;
 
+  /** In place of the length of data, for a znode that doesn't exist. */
+  private static final int ABSENT = Integer.MIN_VALUE;
+
   private final Tree tree;
   private final boolean digestEnabled;
   private final Map<String, PendingZnode> byPath = new HashMap<>();
@@ -56,12 +59,25 @@ final class Overlay {
    */
   private @Nullable Map<String, Set<String>> byParent;
 
+  /** By tenant, in memory. */
+  final InFlightUse tenantUse;
+
+  /** By the path of a quota, in bytes of data. */
+  final InFlightUse quotaUse;
+
   private long digest;
   private long digestBefore;
 
   private record PendingSession(long id, long zxid, boolean open) {}
 
+  /** An overlay that counts for no tenant and no quota. */
   Overlay(Tree tree, boolean digestEnabled) {
+    this(tree, digestEnabled, new InFlightUse(path -> null), new InFlightUse(path -> null));
+  }
+
+  Overlay(Tree tree, boolean digestEnabled, InFlightUse tenantUse, InFlightUse quotaUse) {
+    this.tenantUse = tenantUse;
+    this.quotaUse = quotaUse;
     this.tree = tree;
     this.digestEnabled = digestEnabled;
   }
@@ -170,6 +186,8 @@ final class Overlay {
   /** Starts a change. {@link #rollBack} undoes every {@link #put} after this. */
   void begin() {
     undo.clear();
+    tenantUse.begin();
+    quotaUse.begin();
     if (queue.isEmpty()) {
       digest = tree.digest();
     }
@@ -215,6 +233,33 @@ final class Overlay {
     node.ephemeralBytes = isEphemeral ? TxnLength.of(txn.path()) : 0;
     put(node, zxid);
     index(node.path);
+    count(node, ABSENT, node.dataLength, zxid);
+  }
+
+  /** Counts the change of a znode from one length of data to another, or from or to none. */
+  private void count(PendingZnode node, int before, int after, long zxid) {
+    if (before == after) {
+      return;
+    }
+    long entries = before == ABSENT ? 1 : after == ABSENT ? -1 : 0;
+    String tenant = tenantUse.accountOf(node.path);
+    if (tenant != null) {
+      Use more = new Use(memoryBytes(node, after) - memoryBytes(node, before), entries);
+      Growth growth = before == ABSENT ? Growth.of(node.owner, tree) : Growth.ORDINARY;
+      tenantUse.add(new InFlightUse.Change(zxid, tenant, node.path, more, growth));
+    }
+    String quota = quotaUse.accountOf(node.path);
+    if (quota != null) {
+      Use more = new Use((long) Math.max(0, after) - Math.max(0, before), entries);
+      quotaUse.add(new InFlightUse.Change(zxid, quota, node.path, more, Growth.ORDINARY));
+    }
+  }
+
+  private static long memoryBytes(PendingZnode node, int dataLength) {
+    boolean hasOwner = node.owner != 0;
+    return dataLength == ABSENT
+        ? 0
+        : Znode.bytes(Content.lengthOfNew(node.path, Math.max(0, dataLength), hasOwner), hasOwner);
   }
 
   void remove(PendingZnode parent, PendingZnode node, long zxid) {
@@ -269,10 +314,12 @@ final class Overlay {
       gone.ephemeralBytes = -TxnLength.of(node.path);
     }
     put(gone, zxid);
+    count(node, node.dataLength, ABSENT, zxid);
     tree.progress.step();
   }
 
   void setData(PendingZnode node, byte @Nullable [] data, int version, long zxid, long timeMs) {
+    count(node, node.dataLength, data == null ? -1 : data.length, zxid);
     PendingZnode changed = change(node);
     changed.version = version;
     changed.mzxid = zxid;
@@ -296,11 +343,15 @@ final class Overlay {
       updateIfLong(undone.path);
     }
     undo.clear();
+    tenantUse.rollBack();
+    quotaUse.rollBack();
     digest = digestBefore;
   }
 
   /** Removes the changes up to this zxid, because they have been applied. */
   void applied(long zxid) {
+    tenantUse.applied(zxid);
+    quotaUse.applied(zxid);
     byParent = null;
     for (PendingZnode first = queue.peekFirst();
         first != null && first.zxid <= zxid;
@@ -333,6 +384,8 @@ final class Overlay {
     ephemeralBytes.clear();
     growthBytes = 0;
     growthByOwner.clear();
+    tenantUse.clear();
+    quotaUse.clear();
     undo.clear();
   }
 

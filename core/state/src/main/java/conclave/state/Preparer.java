@@ -11,12 +11,13 @@ import conclave.protocol.Request;
 import conclave.protocol.SequenceCounter;
 import conclave.protocol.Txn;
 import conclave.protocol.TxnLength;
-import conclave.state.TreeLimit.Growth;
+import conclave.protocol.tenant.TenantSpec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ final class Preparer {
   private final Notices notices;
 
   private final TreeLimit memory;
+  private final TenantSpace tenants;
   private final KeeperWrites keeperWrites;
 
   Preparer(
@@ -44,6 +46,7 @@ final class Preparer {
       Sessions sessions,
       Quotas quotas,
       TreeLimit memory,
+      TenantSpace tenants,
       Notices notices) {
     this.config = config;
     this.tree = tree;
@@ -53,6 +56,7 @@ final class Preparer {
     this.sessions = sessions;
     this.quotas = quotas;
     this.memory = memory;
+    this.tenants = tenants;
     this.keeperWrites = new KeeperWrites(this, overlay, new Stats(tree), config.limits());
   }
 
@@ -64,7 +68,31 @@ final class Preparer {
     if (request instanceof Request.Unreadable) {
       return refuse(ErrorCode.MARSHALLING_ERROR);
     }
-    return checkLength(decideAnyLength(request, caller, zxid, timeMs), caller);
+    Txn txn = checkLength(decideAnyLength(request, caller, zxid, timeMs), caller);
+    String refused = tenants.refusedPath(caller);
+    if (refused == null) {
+      return txn;
+    }
+    overlay.rollBack();
+    Txn.Error error = refuse(ErrorCode.BAD_ARGUMENTS);
+    return request instanceof Request.Multi multi
+        ? refusedMulti(multi.ops().size(), indexOfWrite(multi, refused), error)
+        : error;
+  }
+
+  /** Returns the first operation that may have created or set a path. */
+  private static int indexOfWrite(Request.Multi multi, String path) {
+    return IntStream.range(0, multi.ops().size())
+        .filter(i ->
+            switch (multi.ops().get(i)) {
+              case Request.SetData set -> path.equals(set.path());
+              // A sequential name is longer than its request.
+              case Request.Create create ->
+                  path.startsWith(create.path()) && path.indexOf('/', create.path().length()) < 0;
+              default -> false;
+            })
+        .findFirst()
+        .orElseThrow();
   }
 
   private Txn decideAnyLength(Request request, Caller caller, long zxid, long timeMs) {
@@ -189,7 +217,8 @@ final class Preparer {
         Znode.bytes(Content.lengthOfNew(path, length(request.data()), hasOwner), hasOwner)
             + (parent.creates == 0 ? Branch.BYTES : 0)
             + tree.acls.moreBytesFor(acl);
-    if (memory.refuses(path, moreBytes, growth, caller)) {
+    if (hasMalformedLimits(path, request.data(), caller)
+        || memory.refuses(path, moreBytes, growth, caller)) {
       return refuse(ErrorCode.BAD_ARGUMENTS);
     }
     Txn txn = create(request, mode, path, acl, parent, caller, zxid, timeMs);
@@ -389,7 +418,8 @@ final class Preparer {
     if (exceedsQuota(path, moreBytes, 0)) {
       return refuse(ErrorCode.QUOTA_EXCEEDED);
     }
-    if (memory.refuses(path, moreBytes, Growth.ORDINARY, caller)) {
+    if (hasMalformedLimits(path, request.data(), caller)
+        || memory.refuses(path, moreBytes, Growth.ORDINARY, caller)) {
       return refuse(ErrorCode.BAD_ARGUMENTS);
     }
     if (!matches(request.version(), node.version)) {
@@ -692,7 +722,19 @@ final class Preparer {
   }
 
   private boolean exceedsQuota(String path, long moreBytes, long moreCount) {
-    return config.enforceQuota() && quotas.forbids(path, moreBytes, moreCount);
+    return (moreBytes != 0 || moreCount != 0)
+        && quotas.forbids(path, new Use(moreBytes, moreCount), overlay.quotaUse);
+  }
+
+  /** Whether the data for a quota or a tenant has a part that would have no effect. */
+  private boolean hasMalformedLimits(String path, byte @Nullable [] data, Caller caller) {
+    String tenant = TenantSpec.nameAt(path);
+    boolean isMalformed =
+        tenant == null ? Quotas.isMalformed(path, data) : !TenantSpec.isWellFormed(tenant, data);
+    if (isMalformed) {
+      notices.limitsMalformed(caller.sessionId(), path);
+    }
+    return isMalformed;
   }
 
   private static int length(byte @Nullable [] data) {

@@ -1,27 +1,38 @@
 package conclave.state;
 
+import conclave.protocol.tenant.QuotaMarks;
+import conclave.protocol.tenant.TenantLimit;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The data of a quota's two znodes: {@code count=N,bytes=N}, optionally followed by {@code
  * =;key=N;key=N} with sorted keys. The odd {@code =} makes servers before 3.5 ignore the rest.
- * &minus;1 or a missing key means no limit.
+ * &minus;1 or a missing key means no limit. ZooKeeper keeps keys that it doesn't know: those of
+ * client quotas, and the marks of {@link QuotaMarks}.
  */
 final class QuotaText {
   private static final String COUNT = "count";
   private static final String BYTES = "bytes";
   private static final String COUNT_HARD_LIMIT = "countHardLimit";
   private static final String BYTE_HARD_LIMIT = "byteHardLimit";
-  private static final List<String> OF_ZOOKEEPER =
-      List.of(COUNT, BYTES, COUNT_HARD_LIMIT, BYTE_HARD_LIMIT);
+  private static final Set<String> OF_SIZES =
+      Set.of(COUNT, BYTES, COUNT_HARD_LIMIT, BYTE_HARD_LIMIT, QuotaMarks.COUNT, QuotaMarks.BYTES);
+  private static final Set<String> OF_CLIENTS =
+      TenantLimit.OF_CLIENTS.stream().map(TenantLimit::key).collect(Collectors.toSet());
+  private static final Pattern SEPARATOR = Pattern.compile("[,;]+");
 
   private final Map<String, Long> values = new TreeMap<>();
-  private boolean isMalformed;
+
+  /** The keys whose value is no number, and the parts that are no pair. */
+  private final List<String> unreadable = new ArrayList<>(0);
 
   /** Parses leniently: clients can write anything here, and malformed text sets no limit. */
   static QuotaText parse(byte @Nullable [] data) {
@@ -29,14 +40,14 @@ final class QuotaText {
     if (data == null) {
       return text;
     }
-    for (String pair : new String(data, StandardCharsets.UTF_8).split("[,;]+")) {
+    for (String pair : SEPARATOR.split(new String(data, StandardCharsets.UTF_8))) {
       int equals = pair.indexOf('=');
       if (equals > 0) {
         int end = pair.indexOf('=', equals + 1);
         text.put(
             pair.substring(0, equals), pair.substring(equals + 1, end < 0 ? pair.length() : end));
       } else if (!pair.isBlank()) {
-        text.isMalformed = true;
+        text.unreadable.add(pair);
       }
     }
     return text;
@@ -51,15 +62,31 @@ final class QuotaText {
       values.put(key, Long.parseLong(value));
     } catch (NumberFormatException e) {
       values.remove(key);
-      isMalformed = true;
+      unreadable.add(key);
     }
   }
 
-  /** Whether each part has a number and one of these keys, or a key of ZooKeeper's quotas. */
-  boolean hasOnly(Collection<String> keys) {
-    return !isMalformed
-        && values.keySet().stream()
-            .allMatch(key -> keys.contains(key) || OF_ZOOKEEPER.contains(key));
+  /** Whether a part seems to be meant as a limit for clients, but is none. */
+  boolean hasMisspeltLimit() {
+    return unreadable.stream().anyMatch(OF_CLIENTS::contains)
+        || values.keySet().stream()
+            .anyMatch(key -> !OF_CLIENTS.contains(key) && !OF_SIZES.contains(key));
+  }
+
+  /** Whether each part is a limit for clients, or sets no limit. */
+  boolean limitsOnlyClients() {
+    return unreadable.isEmpty()
+        && !hasMisspeltLimit()
+        && OF_SIZES.stream().allMatch(key -> get(key) < 0);
+  }
+
+  /** Whether {@code setquota} has set the hard limit on znodes. */
+  boolean enforcesCount() {
+    return get(QuotaMarks.COUNT) > 0;
+  }
+
+  boolean enforcesBytes() {
+    return get(QuotaMarks.BYTES) > 0;
   }
 
   long count() {

@@ -4,9 +4,7 @@ import conclave.protocol.PathMap;
 import conclave.protocol.Paths;
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -26,60 +24,76 @@ final class Quotas {
   /** Quotas below this path, which has no znode, limit clients by identity or address. */
   private static final String CLIENTS = "/zookeeper/clients/";
 
+  private static final String DEFAULT = "default";
+
+  /** The limits of a path. */
+  private record Quota(String prefix, QuotaText limits) {}
+
   private final Tree tree;
+  private final ClientTable clients;
+  private final boolean enforcesAll;
   private final Notices notices;
+  private final PathMap<Quota> limited = new PathMap<>();
 
-  /** The paths with a quota. */
-  private final PathMap<String> limited = new PathMap<>();
-
-  /** The quotas of clients by name. Replaced, never changed, because any thread may read them. */
-  private volatile Map<String, ClientQuota> clients = Map.of();
-
-  Quotas(Tree tree, Notices notices) {
+  /**
+   * @param enforcesAll whether hard limits without a mark are enforced ({@code enforceQuota})
+   */
+  Quotas(Tree tree, ClientTable clients, boolean enforcesAll, Notices notices) {
     this.tree = tree;
+    this.clients = clients;
+    this.enforcesAll = enforcesAll;
     this.notices = notices;
   }
 
   // --- current usage
 
   void created(String path, int bytes) {
-    if (path.startsWith(Paths.QUOTA)) {
-      String prefix = prefixOf(path, LIMITS);
-      if (prefix != null) {
-        limited.put(prefix, prefix);
-        findClients(prefix);
-      }
-      prefix = prefixOf(path, STATS);
-      if (prefix != null) {
-        recount(prefix);
-      }
+    loadLimits(path);
+    String prefix = prefixOf(path, STATS);
+    if (prefix != null) {
+      recount(prefix);
     }
     add(path, bytes, 1);
   }
 
   void deleted(String path, int bytes) {
-    String prefix = prefixOf(path, LIMITS);
-    if (prefix != null) {
-      limited.remove(prefix);
-      findClients(prefix);
-    }
+    loadLimits(path);
     add(path, -bytes, -1);
   }
 
   void changed(String path, int moreBytes) {
-    String prefix = prefixOf(path, LIMITS);
-    if (prefix != null) {
-      findClients(prefix);
-    }
+    loadLimits(path);
     add(path, moreBytes, 0);
   }
 
-  private void add(String path, long bytes, long count) {
-    String prefix = governing(path);
+  /** Does nothing unless the path is that of a quota's limits. */
+  private void loadLimits(String path) {
+    String prefix = prefixOf(path, LIMITS);
     if (prefix == null) {
       return;
     }
-    String statsPath = path(prefix, STATS);
+    Znode node = tree.find(path);
+    QuotaText limits = QuotaText.parse(node == null ? null : Content.data(node.content));
+    if (node == null) {
+      limited.remove(prefix);
+    } else {
+      limited.put(prefix, new Quota(prefix, limits));
+    }
+    String name = clientOf(prefix);
+    ClientQuota quota = ClientQuota.of(limit -> limits.get(limit.key()));
+    if (name != null
+        && !quota.equals(clients.current().byName().getOrDefault(name, ClientQuota.NONE))) {
+      clients.change(table ->
+          table.byName().compute(name, (_, _) -> quota.equals(ClientQuota.NONE) ? null : quota));
+    }
+  }
+
+  private void add(String path, long bytes, long count) {
+    Quota quota = governing(path);
+    if (quota == null) {
+      return;
+    }
+    String statsPath = path(quota.prefix, STATS);
     Znode stats = tree.find(statsPath);
     if (stats != null) {
       QuotaText text = QuotaText.parse(Content.data(stats.content));
@@ -90,12 +104,10 @@ final class Quotas {
 
   /** Finds all quotas and counts their current use. */
   void recount() {
-    limited.clear();
     Znode quota = tree.find(Paths.QUOTA);
     if (quota != null) {
       recountBelow(quota);
     }
-    findClients(null);
   }
 
   private void recountBelow(Znode quota) {
@@ -107,11 +119,8 @@ final class Quotas {
         todo.addAll(Arrays.asList(branch.children()));
       } else {
         String path = node.path();
-        String prefix = prefixOf(path, LIMITS);
-        if (prefix != null) {
-          limited.put(prefix, prefix);
-        }
-        prefix = prefixOf(path, STATS);
+        loadLimits(path);
+        String prefix = prefixOf(path, STATS);
         if (prefix != null) {
           recount(prefix);
         }
@@ -145,67 +154,63 @@ final class Quotas {
 
   // --- clients
 
-  /**
-   * The quotas of clients, by {@code scheme:id}, {@code /path} or {@code default}. The map is
-   * replaced when one changes. Any thread.
-   */
-  Map<String, ClientQuota> clients() {
-    return clients;
-  }
-
-  /**
-   * @param changed the path whose quota has changed, or null after a load
-   */
-  private void findClients(@Nullable String changed) {
-    Map<String, ClientQuota> found = new HashMap<>();
-    for (String prefix : limited.values()) {
-      String name = clientOf(prefix);
-      Znode limits = name == null ? null : tree.find(path(prefix, LIMITS));
-      if (name != null && limits != null) {
-        QuotaText text = QuotaText.parse(Content.data(limits.content));
-        if (prefix.equals(changed) && !text.hasOnly(ClientQuota.KEYS)) {
-          notices.clientQuotaMalformed(name);
-        }
-        ClientQuota quota = ClientQuota.of(text);
-        if (!quota.equals(ClientQuota.NONE)) {
-          found.put(name, quota);
-        }
-      }
-    }
-    if (!found.equals(clients)) {
-      clients = Map.copyOf(found);
-    }
-  }
-
   /** The name of the clients that a quota limits, or null if it can't limit any. */
   private static @Nullable String clientOf(String prefix) {
-    if (prefix.startsWith(CLIENTS)) {
-      return prefix.substring(CLIENTS.length()).replace("%2F", "/");
+    if (!prefix.startsWith(CLIENTS)) {
+      return prefix;
     }
-    return prefix.indexOf('/', 1) < 0 ? prefix : null;
+    String name = prefix.substring(CLIENTS.length()).replace("%2F", "/");
+    return name.equals(DEFAULT) || name.startsWith("/") || name.contains(":") ? name : null;
+  }
+
+  /** Whether the data for a znode has a limit for clients that would have no effect. */
+  static boolean isMalformed(String path, byte @Nullable [] data) {
+    String prefix = prefixOf(path, LIMITS);
+    if (prefix == null) {
+      return false;
+    }
+    QuotaText text = QuotaText.parse(data);
+    return prefix.startsWith(CLIENTS)
+        ? clientOf(prefix) == null || !text.limitsOnlyClients()
+        : text.hasMisspeltLimit();
   }
 
   // --- limits
 
-  /** Whether a hard limit forbids this growth at a path; exceeded soft limits are only reported. */
-  boolean forbids(String path, long moreBytes, long moreCount) {
-    String prefix = governing(path);
-    if (prefix == null) {
+  /** Returns the path of the quota for a znode, if that quota counts writes in flight. */
+  @Nullable String markedAbove(String path) {
+    Quota quota = governing(path);
+    return quota != null && (quota.limits.enforcesCount() || quota.limits.enforcesBytes())
+        ? quota.prefix
+        : null;
+  }
+
+  /** Whether a hard limit forbids this growth at a path; other exceeded limits are reported. */
+  boolean forbids(String path, Use more, InFlightUse inFlight) {
+    Quota quota = governing(path);
+    Znode statsNode = quota == null ? null : tree.find(path(quota.prefix, STATS));
+    if (quota == null || statsNode == null) {
       return false;
     }
-    Znode limitsNode = tree.find(path(prefix, LIMITS));
-    Znode statsNode = tree.find(path(prefix, STATS));
-    if (limitsNode == null || statsNode == null) {
-      return false;
-    }
-    QuotaText limits = QuotaText.parse(Content.data(limitsNode.content));
     QuotaText stats = QuotaText.parse(Content.data(statsNode.content));
-    return moreCount != 0
-            && exceeds(
-                prefix, "count", stats.count() + moreCount, limits.count(), limits.countHardLimit())
-        || moreBytes != 0
-            && exceeds(
-                prefix, "bytes", stats.bytes() + moreBytes, limits.bytes(), limits.byteHardLimit());
+    Use total = new Use(stats.bytes(), stats.count()).plus(inFlight.of(quota.prefix)).plus(more);
+    return forbids(quota, true, more.entries(), total.entries())
+        || forbids(quota, false, more.bytes(), total.bytes());
+  }
+
+  private boolean forbids(Quota quota, boolean isCount, long more, long wouldBe) {
+    QuotaText limits = quota.limits;
+    long soft = isCount ? limits.count() : limits.bytes();
+    long hard = isCount ? limits.countHardLimit() : limits.byteHardLimit();
+    boolean isMarked = isCount ? limits.enforcesCount() : limits.enforcesBytes();
+    boolean exceedsHard = hard > -1 && wouldBe > hard;
+    // ZooKeeper also refuses a write that shrinks a subtree, but not enough.
+    boolean isRefused = exceedsHard && (isMarked ? more > 0 : enforcesAll && more != 0);
+    if (isRefused || more > 0 && (exceedsHard || soft > -1 && wouldBe > soft)) {
+      notices.quotaExceeded(
+          quota.prefix, isCount ? "count" : "bytes", isRefused, wouldBe, exceedsHard ? hard : soft);
+    }
+    return isRefused;
   }
 
   /** All quotas, summed by the first segment of their paths. */
@@ -221,19 +226,22 @@ final class Quotas {
 
   SortedMap<String, QuotaUse> byPath() {
     SortedMap<String, QuotaUse> all = new TreeMap<>();
-    for (String prefix : limited.values()) {
-      Znode limitsNode = tree.find(path(prefix, LIMITS));
-      Znode statsNode = tree.find(path(prefix, STATS));
-      if (limitsNode != null && statsNode != null) {
-        QuotaText limits = QuotaText.parse(Content.data(limitsNode.content));
+    for (Quota quota : limited.values()) {
+      Znode statsNode = tree.find(path(quota.prefix, STATS));
+      if (statsNode != null) {
+        QuotaText limits = quota.limits;
         QuotaText stats = QuotaText.parse(Content.data(statsNode.content));
+        boolean hasUnmarked =
+            limits.countHardLimit() > -1 && !limits.enforcesCount()
+                || limits.byteHardLimit() > -1 && !limits.enforcesBytes();
         QuotaUse use =
             new QuotaUse(
                 limits.countHardLimit() > -1 ? limits.countHardLimit() : limits.count(),
                 limits.byteHardLimit() > -1 ? limits.byteHardLimit() : limits.bytes(),
                 stats.count(),
-                stats.bytes());
-        all.put(prefix, use);
+                stats.bytes(),
+                hasUnmarked && !enforcesAll);
+        all.put(quota.prefix, use);
       }
     }
     return all;
@@ -243,23 +251,10 @@ final class Quotas {
     return limited.size();
   }
 
-  private boolean exceeds(String prefix, String what, long wouldBe, long soft, long hard) {
-    boolean isHard = hard > -1;
-    long limit = isHard ? hard : soft;
-    if (limit <= -1 || wouldBe <= limit) {
-      return false;
-    }
-    notices.quotaExceeded(prefix, what, isHard, wouldBe, limit);
-    return isHard;
-  }
-
-  /** The nearest path with a quota, at or above this one. */
-  private @Nullable String governing(String path) {
-    if (limited.size() == 0) {
-      return null;
-    }
-    List<String> above = limited.atAndAbove(path);
-    return above.isEmpty() ? null : above.get(0);
+  /** The nearest quota, at or above a path. */
+  private @Nullable Quota governing(String path) {
+    List<Quota> above = limited.size() == 0 ? List.of() : limited.atAndAbove(path);
+    return above.isEmpty() ? null : above.getFirst();
   }
 
   /**

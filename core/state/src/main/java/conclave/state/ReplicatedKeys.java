@@ -10,6 +10,7 @@ import conclave.keyspace.Limits;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
 import conclave.keyspace.RetentionClock;
+import conclave.keyspace.SpaceRule;
 import conclave.protocol.Acl;
 import conclave.protocol.JuteReader;
 import conclave.protocol.LoggedTxn;
@@ -22,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +43,7 @@ public final class ReplicatedKeys {
   private final StateLimits stateLimits;
   private final Tree tree;
   private final Preparer preparer;
+  private final LongFunction<SpaceRule> spaceRule;
   private final TxnLogger logger;
   private final ArrayDeque<InFlight> inFlight = new ArrayDeque<>();
   private volatile Keyspace keyspace = Keyspace.EMPTY;
@@ -76,7 +79,16 @@ public final class ReplicatedKeys {
    */
   public record Prepared(LoggedTxn txn, Change change, Reply reply) {}
 
-  ReplicatedKeys(StateLimits stateLimits, Tree tree, Preparer preparer, TxnLogger logger) {
+  /**
+   * @param spaceRule returns the rule for a quota in bytes
+   */
+  ReplicatedKeys(
+      StateLimits stateLimits,
+      Tree tree,
+      Preparer preparer,
+      LongFunction<SpaceRule> spaceRule,
+      TxnLogger logger) {
+    this.spaceRule = spaceRule;
     this.stateLimits = stateLimits;
     this.tree = tree;
     this.preparer = preparer;
@@ -121,7 +133,8 @@ public final class ReplicatedKeys {
    * decided after all changes in flight.
    */
   public Prepared prepare(Request request, Limits limits, Caller caller, long zxid, long timeMs) {
-    Evaluation evaluation = pending().evaluate(request, limits, timeMs, tree.progress::step);
+    SpaceRule space = spaceRule.apply(limits.sizeBytes());
+    Evaluation evaluation = pending().evaluate(request, limits, space, timeMs, tree.progress::step);
     // A refused compaction counts, too: its client wants more history than the server has kept.
     if (request.plain() instanceof Request.Compact && caller.sessionId() != 0) {
       clock.noteClientCompaction();

@@ -4,8 +4,7 @@ package conclave.state;
  * The settings that the state machine needs. All members of an ensemble should have the same.
  *
  * @param extendedTypesEnabled permits TTL znodes, which changes how {@code ephemeralOwner} is read
- * @param enforceQuota refuses requests beyond hard quotas and reports those beyond soft ones; if
- *     false, quotas are only counted
+ * @param enforceQuota refuses requests beyond all hard quotas, also those without a mark
  * @param skipAcl disables permission checks
  * @param closeSessionPaths whether transactions that close a session contain the paths of its
  *     ephemerals

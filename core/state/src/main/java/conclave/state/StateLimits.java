@@ -77,14 +77,27 @@ public record StateLimits(
         maxTreeBytes, Math.max(commonBytes / LEAST_SHARE_DIVISOR, commonBytes - keyBytes));
   }
 
-  /** The quota for keys beside znodes of this size. Their history may take another eighth. */
+  /**
+   * The quota for keys beside znodes of this size. Their history may take another eighth. Beside a
+   * full tree, the keys count as one more branch.
+   */
   public long keyBytesBeside(long treeBytes) {
     long commonBytes = maxStateBytes.getAsLong();
-    if (commonBytes == Long.MAX_VALUE) {
-      return maxKeyBytes;
-    }
-    long leftBytes = (commonBytes - treeBytes) / 9 * 8;
-    return Math.min(maxKeyBytes, Math.max(commonBytes / LEAST_SHARE_DIVISOR, leftBytes));
+    return keyBytesWithin(
+        Math.max(commonBytes - treeBytes, MemoryLimit.largestBranchBytes(commonBytes, treeBytes)));
+  }
+
+  /** The quota for keys that may use the whole reserve of a full tree. */
+  long keyBytesWithReserve(long treeBytes) {
+    long commonBytes = maxStateBytes.getAsLong();
+    return keyBytesWithin(commonBytes - treeBytes + MemoryLimit.reserveBytes(commonBytes));
+  }
+
+  private long keyBytesWithin(long freeBytes) {
+    long commonBytes = maxStateBytes.getAsLong();
+    return commonBytes == Long.MAX_VALUE
+        ? maxKeyBytes
+        : Math.min(maxKeyBytes, Math.max(commonBytes / LEAST_SHARE_DIVISOR, freeBytes / 9 * 8));
   }
 
   /** A history of this size always fits, whatever the znodes use. */

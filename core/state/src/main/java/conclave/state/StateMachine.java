@@ -18,6 +18,7 @@ import conclave.protocol.TxnHeader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,8 +27,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state (znodes, sessions, quotas) and the rules for changing it. The package's
- * description says which threads may call what.
+ * The replicated state (znodes, sessions, quotas, tenants) and the rules for changing it. The
+ * package's description says which threads may call what.
  */
 public final class StateMachine {
   private static final int DIGEST_LOG_INTERVAL = 128;
@@ -38,7 +39,9 @@ public final class StateMachine {
   private final Notices notices;
   final Tree tree;
   private final Sessions sessions;
+  private final ClientTable clients = new ClientTable();
   private final Quotas quotas;
+  private final TenantTable tenants;
   private final Overlay overlay;
   private final Ancestors ancestors;
   private final Preparer preparer;
@@ -94,18 +97,33 @@ public final class StateMachine {
     this.notices = notices;
     this.tree = tree;
     this.sessions = sessions;
-    this.quotas = new Quotas(tree, notices);
-    this.overlay = new Overlay(tree, config.digestEnabled());
-    TreeLimit memory = new TreeLimit(config.limits(), tree, overlay, this::keyspace, notices);
+    this.quotas = new Quotas(tree, clients, config.enforceQuota(), notices);
+    this.tenants = new TenantTable(tree, clients);
+    this.overlay =
+        new Overlay(
+            tree,
+            config.digestEnabled(),
+            new InFlightUse(tenants::ofPath),
+            new InFlightUse(quotas::markedAbove));
+    StateLimits limits = config.limits();
+    TenantSpace space = new TenantSpace(tenants, tree, overlay, this::pendingKeys, notices);
+    TreeLimit memory = new TreeLimit(limits, tree, overlay, space, this::keyspace, notices);
     this.ancestors = new Ancestors(config, tree);
-    this.preparer = new Preparer(config, tree, overlay, sessions, quotas, memory, notices);
-    this.keys = new ReplicatedKeys(config.limits(), tree, preparer, this::logged);
-    this.applier = new Applier(tree, sessions, quotas, keys, ancestors);
+    this.preparer = new Preparer(config, tree, overlay, sessions, quotas, memory, space, notices);
+    this.keys =
+        new ReplicatedKeys(
+            limits,
+            tree,
+            preparer,
+            quotaBytes -> new KeySpaceRule(quotaBytes, limits, tree, tenants, space, notices),
+            this::logged);
+    this.applier = new Applier(tree, sessions, quotas, tenants, keys, ancestors);
     this.reader = new Reader(config, tree, this::keeperFlags);
     this.stats = new Stats(tree);
     this.lastAppliedZxid = zxid;
     this.fuzzyUntil = snapshotDigest;
     quotas.recount();
+    tenants.loadAll();
     checkSnapshotDigest(zxid);
   }
 
@@ -327,6 +345,10 @@ public final class StateMachine {
     return keys.keyspace();
   }
 
+  private Keyspace pendingKeys() {
+    return keys.pending();
+  }
+
   /**
    * Sets whether {@link #keeperFlags} include writes. That isn't replicated, and is true at first.
    */
@@ -350,12 +372,23 @@ public final class StateMachine {
     return quotas.byPath();
   }
 
-  /**
-   * What clients may use, by {@code scheme:id}, {@code /path} or {@code default}. The map is
-   * replaced when a quota changes. Any thread.
-   */
-  public Map<String, ClientQuota> clientQuotas() {
-    return quotas.clients();
+  /** Returns the limits for clients; another object after each change. Any thread. */
+  public ClientQuotas clientQuotas() {
+    return clients.current();
+  }
+
+  /** Returns the tenants with their sizes, by name. */
+  public List<TenantUse> tenants() {
+    Keyspace keyspace = keyspace();
+    return tenants.all().stream()
+        .map(tenant -> new TenantUse(tenant.spec(), tenants.useOf(tenant, keyspace)))
+        .sorted(Comparator.comparing(each -> each.tenant().name()))
+        .toList();
+  }
+
+  /** Returns the name of the tenant that has a path, or null. */
+  public @Nullable String tenantOf(String path) {
+    return tenants.ofPath(path);
   }
 
   /**

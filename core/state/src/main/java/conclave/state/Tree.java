@@ -28,6 +28,7 @@ final class Tree {
   final AclTable acls = new AclTable();
   final Garbage garbage = new Garbage();
   final Progress progress = new Progress();
+  final LargeBranches largeBranches = new LargeBranches();
   private final boolean extendedTypes;
   private final boolean digestEnabled;
   private final Digester digester = new Digester();
@@ -148,6 +149,21 @@ final class Tree {
       }
       from = to + 1;
     }
+  }
+
+  /** Returns the znode at a valid path, or else its nearest ancestor that exists. */
+  Znode nearest(String path) {
+    Znode node = root;
+    for (int from = 1, to; from < path.length(); from = to + 1) {
+      to = path.indexOf('/', from);
+      to = to < 0 ? path.length() : to;
+      Znode child = node.child(path, from, to, Znode.hash(path, from, to));
+      if (child == null) {
+        break;
+      }
+      node = child;
+    }
+    return node;
   }
 
   private Znode get(String path) {
@@ -274,20 +290,6 @@ final class Tree {
   /** Approximate memory of all znodes and ACLs. */
   long memoryBytes() {
     return root.subtreeBytes() + acls.bytes() + (long) OWNER_BYTES * ephemerals.size();
-  }
-
-  /**
-   * Approximate memory of the application that a path belongs to, after it has grown: that of the
-   * path's first segment. A znode directly below the root counts as if all its siblings had its
-   * size, because one application may have created all of them.
-   */
-  long applicationBytes(String path, long moreBytes) {
-    int end = path.indexOf('/', 1);
-    Znode top = find(end < 0 ? path : path.substring(0, end));
-    if (end < 0) {
-      return (moreBytes + (top == null ? 0 : top.bytes())) * (root.childCount() + 1);
-    }
-    return moreBytes + (top == null ? 0 : top.subtreeBytes());
   }
 
   long digest() {
@@ -418,7 +420,7 @@ final class Tree {
   }
 
   /** The branch of a znode that is in the tree. It stays when the last child is deleted. */
-  private static Branch branchOf(Znode node) {
+  private Branch branchOf(Znode node) {
     if (node.branch == null) {
       countInAncestors(node, 0, Branch.BYTES);
     }
@@ -437,11 +439,12 @@ final class Tree {
     countInAncestors(node, 1, node.bytes());
   }
 
-  private static void countInAncestors(Znode node, int znodes, int bytes) {
+  private void countInAncestors(Znode node, int znodes, int bytes) {
     for (Znode up = node.parent; up != null; up = up.parent) {
       Branch branch = up.ensureBranch();
       branch.descendants += znodes;
       branch.descendantBytes += bytes;
+      largeBranches.resized(up, branch.descendantBytes - bytes, branch.descendantBytes);
     }
   }
 
@@ -525,6 +528,7 @@ final class Tree {
     ttls.clear();
     disposables.clear();
     highCounters.clear();
+    largeBranches.clear();
     digester.forgetAll();
   }
 

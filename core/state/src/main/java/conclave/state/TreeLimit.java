@@ -3,6 +3,8 @@ package conclave.state;
 import conclave.keyspace.Keyspace;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -12,27 +14,18 @@ import org.jspecify.annotations.Nullable;
  * Decides whether the tree has memory for a write. Only the server that prepares a transaction
  * asks, so members may count differently.
  *
- * <p>Beyond the limit, small subtrees have the reserve of {@link MemoryLimit}. What an application
- * needs to elect a leader that cleans up is accepted in large subtrees, too: see {@link Growth}.
+ * <p>Beyond the limit, only writes in {@link LargeBranches} are refused, and the others continue in
+ * the reserve of {@link MemoryLimit}. What an application needs to elect a leader that cleans up is
+ * accepted in large branches, too: see {@link Growth}.
  */
 final class TreeLimit {
-  /** The largest ephemeral or container that a full tree accepts, with its ACL. */
-  private static final int SMALL_ZNODE_BYTES = 4096;
+  /** The child of the root in which a session has last written, and what it has added elsewhere. */
+  private record Spread(Znode top, long bytes) {}
 
-  /** The memory for those beyond the limit, as a fraction of it. */
-  private static final int ELECTION_DIVISOR = 64;
+  /** Sessions may come and go for as long as the tree is full. */
+  private static final int MAX_SPREADS = 10_000;
 
-  /** Why a write needs memory. */
-  enum Growth {
-    ORDINARY,
-    /** A clean-up may need other permissions first. Leaves half of their memory to containers. */
-    ACL,
-    /** Recipes create the parents of their ephemerals as containers. */
-    CONTAINER,
-    /** Accepted even when the reserve is used up, from sessions that have few. */
-    EPHEMERAL
-  }
-
+  private final TenantSpace tenants;
   private final StateLimits limits;
   private final Tree tree;
   private final Overlay overlay;
@@ -50,8 +43,20 @@ final class TreeLimit {
   /** What they have added beyond the limit. */
   private long addedBytes;
 
+  /** What large branches have added as containers and ACLs since the tree has become full. */
+  private long electionBytes;
+
+  /** By session, for the same time. */
+  private final Map<Long, Spread> spreads = new HashMap<>();
+
   TreeLimit(
-      StateLimits limits, Tree tree, Overlay overlay, Supplier<Keyspace> keys, Notices notices) {
+      StateLimits limits,
+      Tree tree,
+      Overlay overlay,
+      TenantSpace tenants,
+      Supplier<Keyspace> keys,
+      Notices notices) {
+    this.tenants = tenants;
     this.limits = limits;
     this.tree = tree;
     this.overlay = overlay;
@@ -76,38 +81,75 @@ final class TreeLimit {
     Keyspace keyspace = keys.get();
     long total = tree.memoryBytes() + overlay.growthBytes() + moreBytes;
     long limit = limits.treeBytesBeside(keyspace.compactedBytes());
-    if (total <= limit
-        || replacesFreed(moreBytes)
-        || fitsReserve(path, moreBytes, growth, caller, total)) {
+    if (total <= limit) {
+      electionBytes = 0;
+      spreads.clear();
+      tenants.forgetLargest();
+      return false;
+    }
+    Znode large =
+        replacesFreed(moreBytes) ? null : refusing(path, moreBytes, growth, caller, total);
+    if (large == null) {
       return false;
     }
     String what =
         limit == limits.maxTreeBytes()
             ? "bytes of all znodes (maxTreeBytes)"
             : "bytes of all znodes (maxTreeBytes, less the memory of etcd's keys, within maxMemoryBytes)";
-    notices.limitExceeded(caller.sessionId(), what, total, limit);
+    notices.treeRefused(caller.sessionId(), large.path(), what, total, limit);
     return true;
   }
 
-  private boolean fitsReserve(
+  /** Returns the branch whose size forbids a write beyond the limit, or null. */
+  private @Nullable Znode refusing(
       String path, long moreBytes, Growth growth, Caller caller, long total) {
     // Without the history: one large deletion of keys must not use up the reserve.
     long limit = limits.treeBytesBeside(keys.get().sizeBytes() / 8 * 9);
     long excess = total - limit;
-    long reserve = MemoryLimit.reserveBytes(limit);
-    if (excess <= reserve && MemoryLimit.isSmall(limit, tree.applicationBytes(path, moreBytes))) {
-      return true;
+    Znode large;
+    if (excess > MemoryLimit.reserveBytes(limit)) {
+      large = tree.root();
+    } else if (tenants.hasReserve(overlay.tenantUse.accountOf(path))) {
+      return null;
+    } else {
+      large = largeAbove(path, moreBytes, limit, excess, caller);
     }
-    return switch (growth) {
-      case ORDINARY -> false;
-      case ACL -> moreBytes <= SMALL_ZNODE_BYTES && excess <= limit / ELECTION_DIVISOR / 2;
-      case CONTAINER -> moreBytes <= SMALL_ZNODE_BYTES && excess <= limit / ELECTION_DIVISOR;
-      case EPHEMERAL ->
-          moreBytes <= SMALL_ZNODE_BYTES
-              && excess <= reserve + limit / ELECTION_DIVISOR
-              && MemoryLimit.isSmall(
-                  limit, overlay.ephemeralMemoryOf(caller.sessionId()) + moreBytes);
-    };
+    long ownExcess = Math.min(excess, electionBytes + moreBytes);
+    long sessionBytes = overlay.ephemeralMemoryOf(caller.sessionId()) + moreBytes;
+    if (large == null || !growth.passes(moreBytes, limit, excess, ownExcess, sessionBytes)) {
+      return large;
+    }
+    electionBytes += growth == Growth.EPHEMERAL ? 0 : moreBytes;
+    return null;
+  }
+
+  /**
+   * The root is no application's branch, so that it is large doesn't stop its subtrees. It stops
+   * its own list of children from growing, and sessions that spread their data over its children.
+   */
+  private @Nullable Znode largeAbove(
+      String path, long moreBytes, long limit, long excess, Caller caller) {
+    Znode root = tree.root();
+    tree.largeBranches.track(root, MemoryLimit.thresholdBytes(limit, limit));
+    long threshold = MemoryLimit.thresholdBytes(limit, excess);
+    Znode large = tree.largeBranches.largeAbove(tree.nearest(path), moreBytes, threshold);
+    if (large != root) {
+      return large;
+    }
+    int end = path.indexOf('/', 1);
+    Znode top = tree.nearest(end < 0 ? path : path.substring(0, end));
+    if (end < 0) {
+      // One application may have created all its siblings.
+      long bytes = moreBytes + (top == root ? 0 : top.bytes());
+      return MemoryLimit.isSmall(limit, bytes * (root.childCount() + 1)) ? null : root;
+    }
+    Spread before = spreads.getOrDefault(caller.sessionId(), new Spread(top, 0));
+    long spreadBytes = before.bytes + (before.top == top ? 0 : moreBytes);
+    if (spreads.size() >= MAX_SPREADS) {
+      spreads.clear();
+    }
+    spreads.put(caller.sessionId(), new Spread(top, spreadBytes));
+    return MemoryLimit.isSmall(limit, spreadBytes) ? null : root;
   }
 
   /** Applications often clean up with a multi that also records its progress. */

@@ -80,7 +80,9 @@ class FullTreeTest {
   void anotherSessionCanElectALeaderWhateverHasFilledTheTree(TreeWrites writes) {
     client.run(TreeWrites.create("/app/pointer", 10));
     fill(writes);
-    assertThat(client.state.treeBytes()).isBetween(LIMIT * 99 / 100, LIMIT + LIMIT / 63);
+    // ACLs belong to no branch, so their branch seems small and gets a part of the reserve.
+    long most = LIMIT + LIMIT / (writes == TreeWrites.CHANGED_ACLS ? 16 : 63);
+    assertThat(client.state.treeBytes()).isBetween(LIMIT * 99 / 100, most);
     client.open(7);
     client.as(7);
     Request same = new Request.SetData("/app/pointer", new byte[10], -1);

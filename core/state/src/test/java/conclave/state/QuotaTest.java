@@ -6,32 +6,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
+import conclave.protocol.ErrorCode;
+import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class QuotaTest {
   private final List<String> notices = new ArrayList<>();
-  private final StateMachine state =
-      new StateMachine(
-          StateConfigs.withEnforceQuota(StateConfig.DEFAULT, true),
-          new Notices() {
-            @Override
-            public void quotaExceeded(
-                String prefix, String what, boolean hard, long wouldBe, long limit) {
-              notices.add(prefix + " " + what + " " + hard + " " + wouldBe + " > " + limit);
-            }
+  private final Notices recorder =
+      new Notices() {
+        @Override
+        public void quotaExceeded(
+            String prefix, String what, boolean hard, long wouldBe, long limit) {
+          notices.add(prefix + " " + what + " " + hard + " " + wouldBe + " > " + limit);
+        }
 
-            @Override
-            public void clientQuotaMalformed(String name) {
-              notices.add(name + " is malformed");
-            }
-          });
+        @Override
+        public void limitsMalformed(long sessionId, String path) {
+          notices.add("malformed");
+        }
+      };
+  private final StateMachine state =
+      new StateMachine(StateConfigs.withEnforceQuota(StateConfig.DEFAULT, true), recorder);
   private final Harness h = new Harness(state);
 
   private void quota(String path, String limits) {
@@ -100,7 +103,7 @@ class QuotaTest {
     notices.clear();
     assertThat(h.error(new Request.SetData("/a/x", new byte[8], -1))).isEqualTo(OK);
     assertThat(h.error(new Request.SetData("/a/x", new byte[9], -1))).isEqualTo(QUOTA_EXCEEDED);
-    assertThat(notices).containsExactly("/a bytes true 9 > 8");
+    assertThat(notices).containsExactly("/a bytes false 8 > 5", "/a bytes true 9 > 8");
     notices.clear();
     assertThat(h.error(Harness.creation("/a/y", 0))).isEqualTo(QUOTA_EXCEEDED);
     assertThat(notices).containsExactly("/a count false 3 > 1", "/a bytes true 9 > 8");
@@ -168,37 +171,111 @@ class QuotaTest {
 
   @Test
   void quotasOfClientsFollowTheirZnodes() {
-    assertThat(state.clientQuotas()).isEmpty();
+    assertThat(state.clientQuotas().byName()).isEmpty();
     quota("/zookeeper/clients/ip:10.0.0.0%2F8", "operationsPerSecond=50,watches=0");
     quota("/app", "count=10,bytes=-1=;bytesPerSecond=1000;countHardLimit=-1");
     quota("/app2/deep", "sessions=3");
     quota("/other", "count=10,bytes=-1");
-    assertThat(state.clientQuotas())
+    assertThat(state.clientQuotas().byName())
         .containsOnly(
             Map.entry("ip:10.0.0.0/8", new ClientQuota(50, -1, -1, 1)),
-            Map.entry("/app", new ClientQuota(-1, 1000, -1, -1)));
+            Map.entry("/app", new ClientQuota(-1, 1000, -1, -1)),
+            Map.entry("/app2/deep", new ClientQuota(-1, -1, 3, -1)));
 
-    Map<String, ClientQuota> before = state.clientQuotas();
+    ClientQuotas before = state.clientQuotas();
     h.set("/zookeeper/quota/other/zookeeper_limits", "count=11,bytes=-1");
     assertThat(state.clientQuotas()).isSameAs(before);
-    h.set("/zookeeper/quota/app/zookeeper_limits", "bytesPerSecond=many;sessions=4");
-    assertThat(state.clientQuotas()).containsEntry("/app", new ClientQuota(-1, -1, 4, -1));
+    h.set("/zookeeper/quota/app/zookeeper_limits", "sessions=4");
+    assertThat(state.clientQuotas()).isNotSameAs(before);
+    assertThat(state.clientQuotas().byName()).containsEntry("/app", new ClientQuota(-1, -1, 4, -1));
     h.delete("/zookeeper/quota/app/zookeeper_limits");
-    assertThat(state.clientQuotas()).containsOnlyKeys("ip:10.0.0.0/8");
 
-    state.recountQuotas();
-    assertThat(state.clientQuotas()).containsOnlyKeys("ip:10.0.0.0/8");
+    assertThat(List.of(state, Images.reload(state, StateConfig.DEFAULT)))
+        .allSatisfy(each ->
+            assertThat(each.clientQuotas().byName())
+                .containsOnlyKeys("ip:10.0.0.0/8", "/app2/deep"));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"operationPerSecond=11", "sessions=1,operationsPerSecond=13/s", "100"})
-  void malformedClientQuotaIsReportedWhenItIsWritten(String text) {
-    quota("/zookeeper/clients/ip:10.0.0.7", text);
-    quota("/zookeeper/clients/ip:10.0.0.8", "count=9,bytes=-1=;byteHardLimit=-1;watches=5");
-    assertThat(notices).containsExactly("ip:10.0.0.7 is malformed");
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          /zookeeper/clients/ip:10.0.0.7 | opsPerSecond=20
+          /zookeeper/clients/ip:10.0.0.7 | sessions=1,operationsPerSecond=13/s
+          /zookeeper/clients/ip:10.0.0.7 | 100
+          /zookeeper/clients/ip:10.0.0.7 | bytes=1000
+          /zookeeper/clients/default     | watches=1e3
+          /zookeeper/clients/worker-1    | watches=10
+          /app                           | count=5,bytes=-1=;opsPerSecond=20
+          /svc/app                       | count=5,bytes=-1=;sessions=many
+          """)
+  void clientQuotaWithoutEffectIsRefused(String path, String text) {
+    String limits = "/zookeeper/quota" + path + "/zookeeper_limits";
+    quota(path, text);
 
-    String other = "/zookeeper/quota/zookeeper/clients/ip:10.0.0.8/zookeeper_limits";
-    h.run(new Request.SetData(other, Harness.bytes(text), -1));
-    assertThat(notices).hasSize(2).endsWith("ip:10.0.0.8 is malformed");
+    assertThat(h.stat(limits)).isNull();
+    assertThat(notices).containsExactly("malformed");
+  }
+
+  @Test
+  void refusedChangeLeavesAClientQuotaAsItWas() {
+    quota("/zookeeper/clients/ip:10.0.0.8", "count=-1,bytes=-1=;byteHardLimit=-1;watches=5");
+
+    assertThat(h.set("/zookeeper/quota/zookeeper/clients/ip:10.0.0.8/zookeeper_limits", "watch=9"))
+        .isEqualTo(ErrorCode.BAD_ARGUMENTS);
+    assertThat(state.clientQuotas().byName().get("ip:10.0.0.8").watches()).isEqualTo(5);
+  }
+
+  private Harness withoutEnforceQuota(String limits) {
+    Harness lax = new Harness(new StateMachine(StateConfig.DEFAULT, recorder));
+    lax.create("/a");
+    lax.create("/zookeeper/quota/a");
+    lax.create("/zookeeper/quota/a/zookeeper_limits");
+    lax.create("/zookeeper/quota/a/zookeeper_stats");
+    lax.set("/zookeeper/quota/a/zookeeper_limits", limits);
+    return lax;
+  }
+
+  @Test
+  void markedLimitIsEnforcedByDefaultAlsoWithWritesInFlight() {
+    Harness lax = withoutEnforceQuota("count=-1,bytes=-1=;countHardLimit=3;enforceCount=1");
+
+    List<LoggedTxn> inFlight =
+        IntStream.range(0, 10).mapToObj(i -> lax.prepare(Harness.creation("/a/" + i, 0))).toList();
+
+    assertThat(inFlight.stream().map(txn -> lax.apply(txn).error()))
+        .containsOnly(OK, QUOTA_EXCEEDED);
+    assertThat(lax.stat("/a").numChildren()).isEqualTo(2);
+    assertThat(lax.state.quotasByPath().get("/a").isIgnored()).isFalse();
+  }
+
+  @Test
+  void subtreeBeyondAMarkedLimitCanShrink() {
+    Harness lax = withoutEnforceQuota("count=-1,bytes=-1");
+    lax.set("/a", "x".repeat(100));
+    lax.set(
+        "/zookeeper/quota/a/zookeeper_limits", "count=-1,bytes=-1=;byteHardLimit=9;enforceBytes=1");
+
+    assertThat(lax.set("/a", "x".repeat(50))).isEqualTo(OK);
+    assertThat(lax.set("/a", "x".repeat(51))).isEqualTo(QUOTA_EXCEEDED);
+  }
+
+  @Test
+  void limitsThatDoNotRefuseAreReportedByDefault() {
+    Harness lax = withoutEnforceQuota("count=1,bytes=-1=;byteHardLimit=0;countHardLimit=9");
+
+    assertThat(lax.error(Harness.creation("/a/x", 0))).isEqualTo(OK);
+    assertThat(notices).containsExactly("/a count false 2 > 1", "/a bytes false 1 > 0");
+    assertThat(lax.state.quotasByPath().get("/a").isIgnored()).isTrue();
+  }
+
+  @Test
+  void sumsOfANamespaceIgnoreMissingLimits() {
+    quota("/svc/a", "count=10,bytes=-1");
+    quota("/svc/b", "count=-1,bytes=-1");
+    quota("/svc/c", "count=5,bytes=-1");
+
+    assertThat(state.quotas()).containsExactly(Map.entry("svc", new QuotaUse(15, -1, 0, 0, false)));
   }
 }

@@ -199,7 +199,8 @@ class StateLimitsTest {
 
     h.create("/small");
     assertThat(h.error(create("/small/a", 5000, Acl.OPEN, EPHEMERAL))).isEqualTo(ErrorCode.OK);
-    assertThat(h.error(create("/small/b", 6000, Acl.OPEN, 0))).isEqualTo(ErrorCode.BAD_ARGUMENTS);
+    assertThat(h.error(create("/small/b", 6000, Acl.OPEN, 0))).isEqualTo(ErrorCode.OK);
+    assertThat(h.delete("/small/b")).isEqualTo(ErrorCode.OK);
 
     assertThat(h.set("/large/n0", "x".repeat(1001))).isEqualTo(ErrorCode.BAD_ARGUMENTS);
     assertThat(h.error(new Request.SetAcl("/large/n20", List.of(new Acl(Acl.ALL, ids(1)[0])), -1)))
@@ -245,7 +246,8 @@ class StateLimitsTest {
       h.create("/app" + i);
     }
     for (int i = 0; i < 300; i++) {
-      h.error(create("/app" + i + "/n", 5000, Acl.OPEN, 0));
+      h.open(1000 + i);
+      h.as(1000 + i).error(create("/app" + i + "/n", 5000, Acl.OPEN, 0));
     }
     assertThat(h.state.treeBytes()).isBetween(1_119_000L, 1_125_100L);
   }

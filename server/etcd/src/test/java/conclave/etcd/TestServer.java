@@ -14,6 +14,7 @@ import conclave.protocol.security.Subjects;
 import conclave.replica.admission.Admission;
 import conclave.replica.admission.ConnectionThrottle;
 import conclave.replica.admission.ServerLimits;
+import conclave.state.ClientQuotas;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -23,7 +24,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -89,7 +89,7 @@ public interface TestServer extends AutoCloseable {
         (change, user) ->
             CompletableFuture.completedStage(new MemberChange.Refused("the members are fixed")),
         new Admission(ServerLimits.of(ConnectionThrottle.Settings.OFF), () -> 0),
-        Map::of,
+        () -> ClientQuotas.NONE,
         Long.MAX_VALUE,
         security,
         null,

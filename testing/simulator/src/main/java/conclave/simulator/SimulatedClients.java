@@ -22,6 +22,7 @@ import conclave.replica.session.SessionSettings;
 import conclave.state.AuthSchemes;
 import conclave.state.Caller;
 import conclave.state.ClientQuota;
+import conclave.state.ClientQuotas;
 import conclave.state.StateMachine;
 import conclave.state.WatchTable;
 import java.util.ArrayDeque;
@@ -29,7 +30,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
@@ -65,7 +65,7 @@ final class SimulatedClients extends SessionLoop {
   private boolean settleScheduled;
   private boolean releaseScheduled;
   private int turns;
-  private Map<String, ClientQuota> quotas = Map.of();
+  private ClientQuotas quotas = ClientQuotas.NONE;
   private boolean isReplicaPaused;
 
   /** Whether the event loop has been paused since before its current task. */
@@ -101,7 +101,7 @@ final class SimulatedClients extends SessionLoop {
     }
 
     @Override
-    public Map<String, ClientQuota> quotas() {
+    public ClientQuotas quotas() {
       return quotas;
     }
 
@@ -259,8 +259,9 @@ final class SimulatedClients extends SessionLoop {
     if (settings.outstandingLimit() < 1000 && ++turns % 20 == 0) {
       ClientQuota quota = new ClientQuota(FEW_PER_SECOND, -1, -1, -1);
       quotas =
-          QUOTAS_OF.get(turns / 20 % QUOTAS_OF.size()).stream()
-              .collect(Collectors.toMap(name -> name, name -> quota));
+          ClientQuotas.of(
+              QUOTAS_OF.get(turns / 20 % QUOTAS_OF.size()).stream()
+                  .collect(Collectors.toMap(name -> name, name -> quota)));
       updateQuotas(quotas);
       List.copyOf(connections).forEach(connection -> connection.session.updateTenant());
     }

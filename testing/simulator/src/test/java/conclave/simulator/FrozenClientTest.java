@@ -9,6 +9,7 @@ import conclave.replica.session.ClientLink;
 import conclave.replica.session.ClientSession;
 import conclave.replica.session.SessionLoop;
 import conclave.state.ClientQuota;
+import conclave.state.ClientQuotas;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +30,9 @@ class FrozenClientTest {
         @Override
         public ClientSession newSession(SessionLoop loop, ClientLink link, List<Id> ids) {
           Runnable limit =
-              () -> loop.updateQuotas(Map.of("default", new ClientQuota(PER_SECOND, -1, -1, -1)));
+              () ->
+                  loop.updateQuotas(
+                      ClientQuotas.of(Map.of("default", new ClientQuota(PER_SECOND, -1, -1, -1))));
           limit.run();
           return new ClientSession(loop, link, ids, true) {
             @Override

@@ -1,6 +1,6 @@
 package conclave.replica.admission;
 
-import conclave.state.ClientQuota;
+import conclave.protocol.tenant.TenantLimit;
 import conclave.state.MemoryLimit;
 import java.util.HashMap;
 import java.util.List;
@@ -138,10 +138,9 @@ public final class Admission {
    */
   public @Nullable String admitSession(
       Tenant tenant, long sessions, int eventLoops, long nowNanos) {
-    ClientQuota quota = tenant.quota();
-    if (quota.sessions() >= 0 && usage(tenant).sessions() >= quota.sessions()) {
-      return "too many sessions of client %s (client quota: sessions=%s)"
-          .formatted(tenant.name(), quota.sessions());
+    String refusal = refusalBySessions(tenant);
+    if (refusal != null) {
+      return refusal;
     }
     long period = Math.floorDiv(nowNanos / 1_000_000, Math.max(1, limits.maxSessionTimeoutMs()));
     long freeBytes = memory.limitBytes(MemoryBudget.Use.SESSIONS) - sessionBytes(sessions);
@@ -163,12 +162,34 @@ public final class Admission {
     if (!throttle.admits(false, nowNanos / 1_000_000)) {
       return rateRefusal();
     }
-    if (!tenant.beginSession(nowNanos)) {
-      return "too many new sessions of client %s (client quota: sessionsPerSecond=%s)"
-          .formatted(tenant.name(), quota.sessionsPerSecond());
+    refusal = countSession(tenant, nowNanos);
+    if (refusal == null) {
+      tenant.newSessions().add(period);
     }
-    tenant.newSessions().add(period);
-    return null;
+    return refusal;
+  }
+
+  /**
+   * Counts a new session whose tenant is known only after its handshake. Returns why it is refused,
+   * or null.
+   */
+  public @Nullable String admitToTenant(Tenant tenant, long nowNanos) {
+    String refusal = refusalBySessions(tenant);
+    return refusal == null ? countSession(tenant, nowNanos) : refusal;
+  }
+
+  private @Nullable String refusalBySessions(Tenant tenant) {
+    long most = tenant.quota().sessions();
+    return most >= 0 && usage(tenant).sessions() >= most
+        ? tenant.refuse(TenantLimit.SESSIONS, "sessions", most)
+        : null;
+  }
+
+  private static @Nullable String countSession(Tenant tenant, long nowNanos) {
+    return tenant.beginSession(nowNanos)
+        ? null
+        : tenant.refuse(
+            TenantLimit.SESSIONS_PER_SECOND, "new sessions", tenant.quota().sessionsPerSecond());
   }
 
   /** The memory of so many sessions, and of the present connections. */
@@ -193,17 +214,19 @@ public final class Admission {
         .formatted(limits.sessionRate().maxTokens());
   }
 
-  /** Whether the tenant has as many watches as its quota permits. */
-  public boolean hasMaxWatches(Tenant tenant) {
+  /** Returns why the tenant's quota permits no further watch, or null. */
+  @Nullable String refusalByWatches(Tenant tenant) {
     long most = tenant.quota().watches();
-    return most >= 0 && usage(tenant).watches() >= most;
+    return most >= 0 && usage(tenant).watches() >= most
+        ? tenant.refuse(TenantLimit.WATCHES, "watches", most)
+        : null;
   }
 
   /** Returns why a client may not set a new watch, or null. */
   public @Nullable String refusalOfWatch(Tenant tenant, WatchLimit.Usage used) {
-    return hasMaxWatches(tenant)
-        ? "too many watches of client %s (client quota: watches=%s)"
-            .formatted(tenant.name(), tenant.quota().watches())
+    String refusal = refusalByWatches(tenant);
+    return refusal != null
+        ? refusal
         : orOverBudget(watches.refusalOfNew(used), used.totalBytes(), used.tenantBytes());
   }
 

@@ -1,5 +1,7 @@
 package conclave.replica.admission;
 
+import org.jspecify.annotations.Nullable;
+
 /** One user of one connection to etcd's port, and its tenant. Belongs to the event loop. */
 public final class CallAccount {
   private final CallAdmission admission;
@@ -7,6 +9,11 @@ public final class CallAccount {
   private final String user;
   private Tenant tenant;
   private int watchers;
+
+  /** The tenant of the first key that the client has used, if it has one. */
+  private @Nullable String ofKey;
+
+  private boolean hasUsedKey;
 
   CallAccount(CallAdmission admission, String address, String user) {
     this.admission = admission;
@@ -17,15 +24,33 @@ public final class CallAccount {
 
   private Tenant connect() {
     return admission.tenants.connected(
-        admission.tenants.rules().nameOfEtcdClient(address, user), admission.loop().nowNanos());
+        admission.tenants.rules().nameOfEtcdClient(address, user, ofKey),
+        admission.loop().nowNanos());
   }
 
   Tenant tenant() {
     return tenant;
   }
 
-  /** The quotas have changed, and with them possibly the tenant. */
-  void updateTenant() {
+  /** Whether the tenant may depend on the next key, which {@link #usesKey} should report. */
+  public boolean awaitsKey() {
+    return !hasUsedKey && !admission.tenants.rules().quotas().tenantsByPrefix().isEmpty();
+  }
+
+  public void usesKey(byte[] key) {
+    hasUsedKey = true;
+    String found = admission.tenants.rules().quotas().tenantOfKey(key);
+    ofKey = found == null ? ofKey : found;
+    updateTenant();
+  }
+
+  /** The next key may belong to a new tenant. */
+  void quotasChanged() {
+    hasUsedKey = false;
+    updateTenant();
+  }
+
+  private void updateTenant() {
     Tenant before = tenant;
     tenant = connect();
     tenant.addKeyWatchers(watchers);
@@ -39,9 +64,9 @@ public final class CallAccount {
     return new CallTicket(admission, this);
   }
 
-  /** Whether the tenant has as many watches and watchers as its quota permits. */
-  public boolean hasMaxWatchers() {
-    return admission.server.hasMaxWatches(tenant);
+  /** Returns whether the tenant's quota refuses another watcher, and counts that refusal. */
+  public boolean refusesWatcher() {
+    return admission.server.refusalByWatches(tenant) != null;
   }
 
   public void addWatchers(int change) {

@@ -1,11 +1,10 @@
 package conclave.replica.admission;
 
 import conclave.state.AuthSchemes;
-import conclave.state.ClientQuota;
+import conclave.state.ClientQuotas;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -21,7 +20,7 @@ public final class CallAdmission {
   private final QuotaQueue<CallTicket> overQuota = new QuotaQueue<>();
   final FairQueue<Tenant, Runnable> scans = new FairQueue<>();
   private final Loop loop;
-  private Map<String, ClientQuota> quotas = Map.of();
+  private ClientQuotas quotas = ClientQuotas.NONE;
   private boolean isCheckScheduled;
   private boolean isScanScheduled;
 
@@ -31,7 +30,7 @@ public final class CallAdmission {
     long nowNanos();
 
     /** The current quotas for clients; another object after each change. */
-    Map<String, ClientQuota> quotas();
+    ClientQuotas quotas();
 
     /** Runs a task on the event loop, never before this method returns. */
     void runAfter(long delayMs, Runnable task);
@@ -65,11 +64,11 @@ public final class CallAdmission {
 
   @SuppressWarnings("ReferenceEquality") // Called for each request.
   void updateQuotas() {
-    Map<String, ClientQuota> current = loop.quotas();
+    ClientQuotas current = loop.quotas();
     if (current != quotas) {
       quotas = current;
       tenants.updateQuotas(current, AuthSchemes.DEFAULT);
-      accounts.forEach(CallAccount::updateTenant);
+      accounts.forEach(CallAccount::quotasChanged);
     }
   }
 

@@ -1,5 +1,6 @@
 package conclave.replica.admission;
 
+import conclave.protocol.tenant.TenantLimit;
 import conclave.state.ClientQuota;
 import conclave.state.WatchCount;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -19,9 +20,10 @@ public final class Tenant {
   private static final int QUOTA_NANOS = 6;
   private static final int EPHEMERALS = 7;
   private static final int KEY_WATCHERS = 8;
+  private static final int REFUSALS = 9;
 
   private final String name;
-  private final AtomicLongArray figures = new AtomicLongArray(9);
+  private final AtomicLongArray figures = new AtomicLongArray(10);
   private final WatchCount watches = new WatchCount();
   private final RecentCount newSessions = new RecentCount();
   private ClientQuota quota = ClientQuota.NONE;
@@ -100,6 +102,13 @@ public final class Tenant {
     return true;
   }
 
+  /** Counts a refusal by a limit of the quota, and returns its text for the log. */
+  public String refuse(TenantLimit limit, String what, long most) {
+    add(REFUSALS, 1);
+    return "too many %s of client %s (client quota: %s=%s)"
+        .formatted(what, name, limit.key(), most);
+  }
+
   /** By periods of {@code maxSessionTimeout}. Event loop only. */
   RecentCount newSessions() {
     return newSessions;
@@ -165,6 +174,7 @@ public final class Tenant {
         figures.getOpaque(SENT_BYTES),
         figures.getOpaque(WAITED_NANOS) / 1_000_000,
         figures.getOpaque(QUOTA_NANOS) / 1_000_000,
+        figures.getOpaque(REFUSALS),
         (int) figures.getOpaque(CONNECTIONS),
         (int) figures.getOpaque(SESSIONS),
         watches.count() + (int) figures.getOpaque(KEY_WATCHERS),

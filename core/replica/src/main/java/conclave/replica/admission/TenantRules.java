@@ -2,21 +2,30 @@ package conclave.replica.admission;
 
 import conclave.protocol.Acl;
 import conclave.protocol.Id;
+import conclave.protocol.PathMap;
+import conclave.protocol.Paths;
+import conclave.protocol.tenant.TenantSpec;
 import conclave.state.AclRules;
 import conclave.state.AuthSchemes;
 import conclave.state.ClientQuota;
+import conclave.state.ClientQuotas;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a client's tenant: the first quota that names an authenticated identity of the client, its
- * address or network, or the first part of the paths that it uses; otherwise its address.
+ * Finds a client's tenant: the first quota or tenant that names an authenticated identity of the
+ * client, its address or network, or the first path or key that it uses; otherwise its address. If
+ * both name the same, the quota counts, because it is the more specific.
  */
 public final class TenantRules {
-  static final TenantRules NONE = new TenantRules(Map.of(), AuthSchemes.DEFAULT);
+  static final TenantRules NONE = new TenantRules(ClientQuotas.NONE, AuthSchemes.DEFAULT);
 
   /** The quota for each address without one of its own. */
   private static final String DEFAULT = "default";
@@ -24,38 +33,33 @@ public final class TenantRules {
   /** The superuser has no quota, to be able to correct those of others. */
   private static final String SUPER = "super";
 
-  /** Precedes the name of one of etcd's users. */
-  private static final String ETCD = "etcd:";
+  private static final String IP = "ip";
 
-  private final Map<String, ClientQuota> quotas;
+  private final ClientQuotas quotas;
   private final AuthSchemes schemes;
-  private final List<Id> identities = new ArrayList<>();
-  private final boolean hasPaths;
-
-  /**
-   * @param quotas by name: {@code scheme:id}, {@code /path} or {@code default}
-   */
-  TenantRules(Map<String, ClientQuota> quotas, AuthSchemes schemes) {
-    this.quotas = quotas;
-    this.schemes = schemes;
-    for (String name : quotas.keySet()) {
-      int colon = name.indexOf(':');
-      if (colon > 0 && !name.startsWith("/") && !name.startsWith(ETCD)) {
-        identities.add(new Id(name.substring(0, colon), name.substring(colon + 1)));
-      }
-    }
-    identities.sort(
-        Comparator.comparing(TenantRules::isAddress)
-            .thenComparing(Comparator.comparingInt(TenantRules::prefixBits).reversed())
-            .thenComparing(Id::id));
-    this.hasPaths = quotas.keySet().stream().anyMatch(name -> name.startsWith("/"));
-  }
-
-  private static boolean isAddress(Id id) {
-    return id.scheme().equals("ip");
-  }
 
   /** Single addresses come before networks, and small networks before large ones. */
+  private final List<Id> addresses = new ArrayList<>();
+
+  private final PathMap<String> paths = new PathMap<>();
+  private final NavigableSet<String> sortedPaths = new TreeSet<>();
+
+  TenantRules(ClientQuotas quotas, AuthSchemes schemes) {
+    this.quotas = quotas;
+    this.schemes = schemes;
+    Stream.concat(quotas.byName().keySet().stream(), quotas.tenants().keySet().stream())
+        .forEach(name -> {
+          if (name.startsWith("/")) {
+            paths.put(name, name);
+            sortedPaths.add(name);
+          } else if (name.startsWith(IP + ":")) {
+            addresses.add(new Id(IP, name.substring(IP.length() + 1)));
+          }
+        });
+    addresses.sort(
+        Comparator.comparingInt(TenantRules::prefixBits).reversed().thenComparing(Id::id));
+  }
+
   private static int prefixBits(Id id) {
     int slash = id.id().indexOf('/');
     try {
@@ -65,50 +69,84 @@ public final class TenantRules {
     }
   }
 
-  Map<String, ClientQuota> quotas() {
+  ClientQuotas quotas() {
     return quotas;
   }
 
-  /** Whether a tenant can depend on the paths that a client uses. */
-  public boolean hasPaths() {
-    return hasPaths;
+  /**
+   * Returns the limited path that contains a path, and "" for none. Returns null if the path
+   * doesn't show which application uses it: libraries begin with an ancestor of their own path, or
+   * read the configuration.
+   */
+  public @Nullable String placeOf(String path) {
+    if (sortedPaths.isEmpty()) {
+      return "";
+    }
+    List<String> above = paths.atAndAbove(path);
+    if (!above.isEmpty()) {
+      return above.getFirst();
+    }
+    String below = path.endsWith("/") ? path : path + "/";
+    String next = sortedPaths.ceiling(below);
+    return below.startsWith(Paths.ZOOKEEPER + "/") || next != null && next.startsWith(below)
+        ? null
+        : "";
   }
 
   /**
    * The name of a client's tenant.
    *
    * @param ids of the client, its address first
-   * @param root the first part of the paths that it uses, with a slash; null if unknown
+   * @param place from {@link #placeOf}
    */
-  public String nameOf(List<Id> ids, @Nullable String root) {
+  public String nameOf(List<Id> ids, @Nullable String place) {
     if (AclRules.isSuper(ids)) {
       return SUPER;
     }
-    for (Id id : identities) {
-      if (AclRules.permits(List.of(new Acl(Acl.READ, id)), Acl.READ, ids, schemes)) {
-        return id.scheme() + ":" + id.id();
-      }
-    }
-    return root != null && quotas.containsKey(root) ? root : ids.isEmpty() ? "" : ids.get(0).id();
+    Stream<String> logins =
+        ids.stream()
+            .filter(id -> !id.scheme().equals(IP))
+            .sorted(Comparator.comparing(Id::id))
+            .map(id -> id.scheme() + ":" + id.id());
+    return first(logins, networksOf(ids), Stream.ofNullable(place))
+        .orElse(ids.isEmpty() ? "" : ids.getFirst().id());
   }
 
   /**
-   * The tenant of a client of etcd. Without a quota for its user or address, that is its user.
+   * The tenant of a client of etcd. Without a quota or a tenant, that is its user or address.
    *
    * @param user empty for none
+   * @param ofKey the tenant of the first key that it has used, or null
    */
-  String nameOfEtcdClient(String address, String user) {
-    String ofAddress = nameOf(List.of(new Id("ip", address)), null);
-    String ofUser = ETCD + user;
-    return !user.isEmpty() && (quotas.containsKey(ofUser) || !quotas.containsKey(ofAddress))
-        ? ofUser
-        : ofAddress;
+  String nameOfEtcdClient(String address, String user, @Nullable String ofKey) {
+    String login = TenantSpec.ETCD + user;
+    // The administrator works on the keys of all tenants.
+    String place = user.equals("root") ? null : ofKey;
+    return first(
+            Stream.of(login), networksOf(List.of(new Id(IP, address))), Stream.ofNullable(place))
+        .orElse(user.isEmpty() ? address : login);
+  }
+
+  private Stream<String> networksOf(List<Id> ids) {
+    return addresses.stream()
+        .filter(id -> AclRules.permits(List.of(new Acl(Acl.READ, id)), Acl.READ, ids, schemes))
+        .map(id -> IP + ":" + id.id());
+  }
+
+  private Optional<String> first(
+      Stream<String> logins, Stream<String> networks, Stream<String> places) {
+    return Stream.concat(Stream.concat(logins, networks), places)
+        .map(name -> quotas.byName().containsKey(name) ? name : quotas.tenants().get(name))
+        .filter(Objects::nonNull)
+        .findFirst();
   }
 
   /** The quota of a tenant with a name from {@link #nameOf}. */
   ClientQuota quotaOf(String name) {
     return name.equals(SUPER)
         ? ClientQuota.NONE
-        : quotas.getOrDefault(name, quotas.getOrDefault(DEFAULT, ClientQuota.NONE));
+        : quotas
+            .byName()
+            .getOrDefault(name, quotas.byName().getOrDefault(DEFAULT, ClientQuota.NONE));
   }
 }

@@ -8,6 +8,7 @@ package conclave.replica.admission;
  * @param waitedMs the total time that requests have waited for their turn, and that sockets weren't
  *     read because of too many requests
  * @param quotaMs the total time that requests have waited because the tenant exceeded its quota
+ * @param refusals the sessions, watches and ephemerals that its quota has refused
  * @param sessions those that are connected
  * @param ephemerals of these sessions, as of the last second
  */
@@ -17,12 +18,13 @@ public record TenantUsage(
     long sentBytes,
     long waitedMs,
     long quotaMs,
+    long refusals,
     int connections,
     int sessions,
     int watches,
     int ephemerals) {
 
-  public static final TenantUsage NONE = new TenantUsage(0, 0, 0, 0, 0, 0, 0, 0, 0);
+  public static final TenantUsage NONE = new TenantUsage(0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
   /** An operation's share of the work, in addition to its bytes. */
   private static final int BYTES_PER_OPERATION = 256;
@@ -34,6 +36,7 @@ public record TenantUsage(
         sentBytes + other.sentBytes,
         waitedMs + other.waitedMs,
         quotaMs + other.quotaMs,
+        refusals + other.refusals,
         connections + other.connections,
         sessions + other.sessions,
         watches + other.watches,
@@ -48,6 +51,7 @@ public record TenantUsage(
         Math.max(0, sentBytes - earlier.sentBytes),
         Math.max(0, waitedMs - earlier.waitedMs),
         Math.max(0, quotaMs - earlier.quotaMs),
+        Math.max(0, refusals - earlier.refusals),
         connections,
         sessions,
         watches,

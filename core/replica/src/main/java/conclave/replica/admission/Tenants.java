@@ -2,6 +2,7 @@ package conclave.replica.admission;
 
 import conclave.state.AuthSchemes;
 import conclave.state.ClientQuota;
+import conclave.state.ClientQuotas;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
@@ -33,8 +34,9 @@ public final class Tenants {
     return rules;
   }
 
-  public void updateQuotas(Map<String, ClientQuota> quotas, AuthSchemes schemes) {
-    if (!rules.quotas().equals(quotas)) {
+  @SuppressWarnings("ReferenceEquality") // The object is replaced when its maps change.
+  public void updateQuotas(ClientQuotas quotas, AuthSchemes schemes) {
+    if (rules.quotas() != quotas) {
       rules = new TenantRules(quotas, schemes);
     }
   }

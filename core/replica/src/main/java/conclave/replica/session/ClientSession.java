@@ -303,7 +303,7 @@ public class ClientSession implements Client, Waiter, MovableClient {
       requests.release(bytes);
       requests.answeredAtOnce();
     } else {
-      tenancy.learnRoot(request);
+      tenancy.learnPlace(request);
       requests.add(xid, dialect.interpret(request), bytes);
     }
   }

@@ -3,6 +3,7 @@ package conclave.replica.session;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Reply;
 import conclave.protocol.Request;
+import conclave.protocol.tenant.TenantLimit;
 import conclave.replica.Submission;
 import conclave.replica.admission.RecentCount;
 import conclave.replica.admission.RequestThrottle;
@@ -190,10 +191,13 @@ final class RequestQueue {
       // As in ZooKeeper, with zxid -1.
       session.reply(xid, -1, ErrorCode.UNIMPLEMENTED, Reply.NOTHING);
       link.closeAfterReplies();
+    } else if (session.tenancy().isRefused()) {
+      release(bytes);
     } else if (isSettled() && exceedsEphemerals(request)) {
       link.reportRefusal(
-          "too many ephemerals of client %s (client quota: ephemerals=%s)"
-              .formatted(session.tenantKey(), session.quota().ephemerals()));
+          session
+              .tenant()
+              .refuse(TenantLimit.EPHEMERALS, "ephemerals", session.quota().ephemerals()));
       session.replyWithNewestZxid(xid, ErrorCode.BAD_ARGUMENTS);
       link.refused(request, ErrorCode.BAD_ARGUMENTS);
       release(bytes);
@@ -205,6 +209,12 @@ final class RequestQueue {
       waiting.addFirst(new Waiting(xid, request, bytes, receivedNanos, false));
       mustWaitForTurn();
     }
+  }
+
+  /** Ends the session. After a mere closing of the connection, the client would return with it. */
+  void refuseSession(String why) {
+    submit(0, new Request.CloseSession(), 0, loop.nowNanos());
+    link.refuse(why);
   }
 
   // --- limits
@@ -407,7 +417,11 @@ final class RequestQueue {
    * it by reconnecting.
    */
   void submitWrites() {
-    boolean drops = stopped || waits.isActive(WaitReason.QUOTA) || loop.isAuditFull();
+    boolean drops =
+        stopped
+            || session.tenancy().isRefused()
+            || waits.isActive(WaitReason.QUOTA)
+            || loop.isAuditFull();
     leaveAudit();
     for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
       Request request = next.request();

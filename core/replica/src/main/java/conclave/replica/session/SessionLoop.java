@@ -18,14 +18,13 @@ import conclave.replica.admission.TenantRules;
 import conclave.replica.admission.Tenants;
 import conclave.replica.admission.WatchLimit;
 import conclave.state.Caller;
-import conclave.state.ClientQuota;
+import conclave.state.ClientQuotas;
 import conclave.state.StateMachine;
 import conclave.state.WatchEvent;
 import conclave.state.WatchTable;
 import conclave.state.Watcher;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -94,7 +93,7 @@ public abstract class SessionLoop {
    * Applies changed quotas of clients; {@link ClientSession#updateTenant} must follow for each
    * session.
    */
-  public final void updateQuotas(Map<String, ClientQuota> quotas) {
+  public final void updateQuotas(ClientQuotas quotas) {
     tenants().updateQuotas(quotas, settings().schemes());
   }
 

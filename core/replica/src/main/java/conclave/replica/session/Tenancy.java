@@ -5,6 +5,7 @@ import conclave.protocol.Request;
 import conclave.replica.Submission;
 import conclave.replica.admission.Tenant;
 import conclave.replica.admission.TenantRules;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,8 +24,19 @@ final class Tenancy {
   /** The rules that {@link #tenant} was found by; null if it must be found again. */
   private @Nullable TenantRules rules;
 
-  /** The first part of the paths that the client uses; null if unknown or not needed. */
-  private @Nullable String root;
+  /** The limited path that the client uses, or "" for none; null if unknown. */
+  private @Nullable String place;
+
+  /** The rules that {@link #place} was found by. */
+  private @Nullable TenantRules rulesOfPlace;
+
+  /**
+   * The rules under which this connection has created its session, until that session writes. So
+   * long it can be refused for a tenant that its login or its first path reveals.
+   */
+  private @Nullable TenantRules rulesOfNewSession;
+
+  private boolean isRefused;
 
   private boolean hasSession;
   private boolean hasEnded;
@@ -70,19 +82,35 @@ final class Tenancy {
     update();
   }
 
-  /** Learns from a request which paths the client uses, if a quota depends on that. */
-  void learnRoot(Request request) {
-    if (root == null
-        && loop.rules().hasPaths()
-        && request instanceof Request.OfPath of
-        && of.path().length() > 1
-        && !Extensions.isAnnouncement(of.path())
-        && !of.path().equals(AVAILABILITY_ZONE)) {
-      int end = of.path().indexOf('/', 1);
-      root = end < 0 ? of.path() : of.path().substring(0, end);
-      rules = null;
+  /** Learns from a request which path the client uses. Another one counts after a change. */
+  @SuppressWarnings("ReferenceEquality") // the rules are replaced when they change
+  void learnPlace(Request request) {
+    if (rulesOfPlace == loop.rules()) {
+      return;
+    }
+    // A client stays with its tenant, whatever else it reads.
+    boolean stays = place != null && !place.isEmpty() && place.equals(loop.rules().placeOf(place));
+    String found = stays ? place : placeOf(request);
+    if (found != null) {
+      rulesOfPlace = loop.rules();
+      rules = found.equals(Objects.requireNonNullElse(place, "")) ? rules : null;
+      place = found;
       update();
     }
+  }
+
+  private @Nullable String placeOf(Request request) {
+    return !request.parts().isEmpty()
+            && request.parts().getFirst() instanceof Request.OfPath of
+            && !Extensions.isAnnouncement(of.path())
+            && !of.path().equals(AVAILABILITY_ZONE)
+        ? loop.rules().placeOf(of.path())
+        : null;
+  }
+
+  /** Whether the session is ending, because its tenant has too many. */
+  boolean isRefused() {
+    return isRefused;
   }
 
   /** Whether a request would create more ephemerals than the quota permits. */
@@ -95,6 +123,8 @@ final class Tenancy {
   /** A request was passed to the replica. */
   void submitted(Submission submission) {
     Request request = submission.request();
+    rulesOfNewSession =
+        !submission.isRenewal() && request instanceof Request.CreateSession ? loop.rules() : null;
     // A new session has no ephemerals, but a renewed one may have.
     hasWritten |= submission.isRenewal() || !(request instanceof Request.CreateSession);
     if (tenant.quota().ephemerals() >= 0 && !hasEnded) {
@@ -134,13 +164,18 @@ final class Tenancy {
   }
 
   /** Finds the tenant again if anything has changed. */
+  @SuppressWarnings("ReferenceEquality") // the rules are replaced when they change
   void update() {
     if (!isOutdated() || !session.requests().isSettled()) {
       return;
     }
     rules = loop.rules();
     Tenant before = tenant;
-    tenant = loop.tenants().connected(rules.nameOf(session.ids(), root), loop.nowNanos());
+    tenant = loop.tenants().connected(rules.nameOf(session.ids(), place), loop.nowNanos());
+    String refusal =
+        tenant != before && rules == rulesOfNewSession && session.isServing()
+            ? loop.admission().admitToTenant(tenant, loop.nowNanos())
+            : null;
     tenant.sessionConnected(hasSession ? 1 : 0);
     tenant.addEphemerals(ephemerals);
     leave(before);
@@ -149,6 +184,10 @@ final class Tenancy {
         loop.watches().recount(session);
         return true;
       });
+    }
+    if (refusal != null) {
+      isRefused = true;
+      session.requests().refuseSession(refusal);
     }
   }
 }

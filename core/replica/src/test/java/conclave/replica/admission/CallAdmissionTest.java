@@ -3,6 +3,8 @@ package conclave.replica.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.state.ClientQuota;
+import conclave.state.ClientQuotas;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +23,7 @@ class CallAdmissionTest implements CallAdmission.Loop {
   private final CallAdmission calls = new CallAdmission(server, 2_000, this);
   private final List<Runnable> timers = new ArrayList<>();
   private final List<String> begun = new ArrayList<>();
-  private Map<String, ClientQuota> quotas = Map.of();
+  private ClientQuotas quotas = ClientQuotas.NONE;
   private long nowNanos;
 
   @Override
@@ -30,7 +32,7 @@ class CallAdmissionTest implements CallAdmission.Loop {
   }
 
   @Override
-  public Map<String, ClientQuota> quotas() {
+  public ClientQuotas quotas() {
     return quotas;
   }
 
@@ -70,8 +72,29 @@ class CallAdmissionTest implements CallAdmission.Loop {
   })
   void tenantIsTheUserOrTheAddress(String names, String user, String tenant) {
     quotas =
-        Stream.of(names.split(" ")).collect(Collectors.toMap(name -> name, name -> TEN_A_SECOND));
+        ClientQuotas.of(
+            Stream.of(names.split(" "))
+                .collect(Collectors.toMap(name -> name, name -> TEN_A_SECOND)));
     assertThat(calls.open("10.0.0.1", user).newCall().tenantKey()).isEqualTo(tenant);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', shop/cart, shop",
+    "bob, shop/, shop",
+    "'', shop, 10.0.0.1",
+    "root, shop/a, etcd:root"
+  })
+  void firstKeyLeadsToItsTenant(String user, String key, String tenant) {
+    quotas = ClientQuotas.of(Map.of("shop", TEN_A_SECOND));
+    quotas.tenantsByPrefix().put("shop/".getBytes(StandardCharsets.UTF_8), "shop");
+    CallAccount account = calls.open("10.0.0.1", user);
+    assertThat(account.awaitsKey()).isTrue();
+
+    account.usesKey(key.getBytes(StandardCharsets.UTF_8));
+
+    assertThat(account.awaitsKey()).isFalse();
+    assertThat(account.newCall().tenantKey()).isEqualTo(tenant);
   }
 
   @Test
@@ -96,7 +119,7 @@ class CallAdmissionTest implements CallAdmission.Loop {
 
   @Test
   void callsBeyondTheQuotaWaitAndAreNotOvertaken() {
-    quotas = Map.of("default", TEN_A_SECOND);
+    quotas = ClientQuotas.of(Map.of("default", TEN_A_SECOND));
     CallAccount greedy = calls.open("10.0.0.1", "");
     IntStream.range(0, 11).forEach(i -> start(greedy, "burst"));
     begun.clear();
@@ -108,7 +131,7 @@ class CallAdmissionTest implements CallAdmission.Loop {
 
     pass(0);
     assertThat(begun).containsExactly("other", "first");
-    quotas = Map.of();
+    quotas = ClientQuotas.of(Map.of());
     pass(0);
     assertThat(begun).endsWith("second");
     assertThat(timers).isEmpty();
@@ -118,16 +141,17 @@ class CallAdmissionTest implements CallAdmission.Loop {
   void watchersMoveToTheTenantOfANewQuota() {
     CallAccount account = calls.open("10.0.0.1", "");
     account.addWatchers(2);
-    assertThat(account.hasMaxWatchers()).isFalse();
+    assertThat(account.refusesWatcher()).isFalse();
 
-    quotas = Map.of("ip:10.0.0.1", TEN_A_SECOND);
+    quotas = ClientQuotas.of(Map.of("ip:10.0.0.1", TEN_A_SECOND));
     account.newCall();
 
-    assertThat(account.hasMaxWatchers()).isTrue();
+    assertThat(account.refusesWatcher()).isTrue();
     assertThat(server.tenants().get("10.0.0.1")).isEqualTo(TenantUsage.NONE);
     account.addWatchers(-2);
     account.close();
-    assertThat(server.tenants().values()).containsOnly(TenantUsage.NONE);
+    assertThat(server.tenants().get("ip:10.0.0.1"))
+        .isEqualTo(new TenantUsage(0, 0, 0, 0, 0, 1, 0, 0, 0, 0));
   }
 
   @Test

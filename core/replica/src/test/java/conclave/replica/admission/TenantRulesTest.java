@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import conclave.protocol.Id;
 import conclave.state.AuthSchemes;
 import conclave.state.ClientQuota;
+import conclave.state.ClientQuotas;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,7 @@ class TenantRulesTest {
     for (String name : names) {
       quotas.put(name, new ClientQuota(name.length(), -1, -1, -1));
     }
-    return new TenantRules(quotas, SCHEMES);
+    return new TenantRules(ClientQuotas.of(quotas), SCHEMES);
   }
 
   @Test
@@ -53,6 +54,49 @@ class TenantRulesTest {
     String name = rules.nameOf(superuser, null);
     assertThat(name).isNotEqualTo("10.1.2.3");
     assertThat(rules.quotaOf(name)).isEqualTo(ClientQuota.NONE);
+  }
+
+  private static TenantRules withTenants(Map<String, String> tenants, String... quotas) {
+    ClientQuotas plain = of(quotas).quotas();
+    return new TenantRules(
+        new ClientQuotas(plain.byName(), tenants, plain.tenantsByPrefix()), SCHEMES);
+  }
+
+  @Test
+  void loginsAddressesAndPathsLeadToTheirTenant() {
+    TenantRules rules =
+        withTenants(
+            Map.of(
+                "sasl:kafka",
+                "events",
+                "etcd:kafka",
+                "events",
+                "ip:10.1.0.0/16",
+                "lab",
+                "/a/b",
+                "ab"));
+    List<Id> elsewhere = List.of(new Id("ip", "11.0.0.1"));
+
+    assertThat(rules.nameOf(List.of(ADDRESS, KAFKA), "/a/b")).isEqualTo("events");
+    assertThat(rules.nameOfEtcdClient("10.1.2.3", "kafka", null)).isEqualTo("events");
+    assertThat(rules.nameOf(List.of(ADDRESS), "/a/b")).isEqualTo("lab");
+    assertThat(rules.nameOf(elsewhere, rules.placeOf("/a/b/c"))).isEqualTo("ab");
+    assertThat(rules.nameOf(elsewhere, rules.placeOf("/a/bc"))).isEqualTo("11.0.0.1");
+  }
+
+  @Test
+  void clientQuotaForATenantsLoginKeepsWorking() {
+    TenantRules rules = withTenants(Map.of("sasl:kafka", "events"), "sasl:kafka");
+
+    assertThat(rules.nameOf(List.of(ADDRESS, KAFKA), null)).isEqualTo("sasl:kafka");
+  }
+
+  @Test
+  void ancestorsAndTheConfigurationDoNotShowTheApplication() {
+    TenantRules rules = withTenants(Map.of("/svc/a", "a"));
+
+    assertThat(List.of("/", "/svc", "/zookeeper/config")).allMatch(it -> rules.placeOf(it) == null);
+    assertThat(rules.placeOf("/svc/b")).isEmpty();
   }
 
   @Test

@@ -22,6 +22,7 @@ import conclave.replica.admission.TenantUsage;
 import conclave.replica.admission.Tenants;
 import conclave.state.Caller;
 import conclave.state.ClientQuota;
+import conclave.state.ClientQuotas;
 import conclave.state.EventSink;
 import conclave.state.SessionExpiry;
 import conclave.state.WatchEvent;
@@ -390,7 +391,7 @@ class ClientSessionTest {
 
   @Test
   void newSessionsBeyondTheirRateAreRefused() {
-    server.updateQuotas(Map.of("default", new ClientQuota(-1, -1, -1, -1, 5, -1)));
+    server.updateQuotas(ClientQuotas.of(Map.of("default", new ClientQuota(-1, -1, -1, -1, 5, -1))));
     for (int second = 0; second < 2; second++) {
       for (int i = 0; i < 20; i++) {
         newSession().processFrame(handshake(0), 0);
@@ -459,7 +460,7 @@ class ClientSessionTest {
   }
 
   private void limit(String name, ClientQuota quota) {
-    server.updateQuotas(Map.of(name, quota));
+    server.updateQuotas(ClientQuotas.of(Map.of(name, quota)));
     session.updateTenant();
   }
 
@@ -487,7 +488,7 @@ class ClientSessionTest {
     assertThat(answeredWithin(10)).isBetween(98, 102);
     assertThat(usage("127.0.0.1").quotaMs()).isBetween(9_000L, 10_100L);
 
-    server.updateQuotas(Map.of());
+    server.updateQuotas(ClientQuotas.of(Map.of()));
     while (!server.submitted.isEmpty()) {
       answer(5);
     }
@@ -543,6 +544,40 @@ class ClientSessionTest {
     assertThat(usage("/a").watches()).isZero();
     session.disconnected();
     assertThat(usage("ip:127.0.0.0/8").watches()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/a", "digest:ann:hash"})
+  void sessionBeyondTheLimitEndsWhenItsTenantIsKnown(String name) {
+    server.updateQuotas(ClientQuotas.of(Map.of(name, new ClientQuota(-1, -1, 2, -1))));
+    List<Request> submitted = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      openFrom("127.0.0.1");
+      session.authenticated(List.of(new Id("ip", "127.0.0.1"), new Id("digest", "ann:hash")), true);
+      session.request(1, WRITE, 0);
+      submitted.add(next().request());
+    }
+
+    assertThat(submitted).containsExactly(WRITE, WRITE, new Request.CloseSession());
+    assertThat(server.submitted).isEmpty();
+    assertThat(usage(name).refusals()).isEqualTo(1);
+  }
+
+  @Test
+  void newLimitEndsNoSessionThatExists() {
+    List<ClientSession> all = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      openFrom("127.0.0.1");
+      all.add(session);
+    }
+    server.updateQuotas(ClientQuotas.of(Map.of("/a", new ClientQuota(-1, -1, 1, -1))));
+
+    all.forEach(each -> each.request(1, WRITE, 0));
+
+    assertThat(server.submitted)
+        .extracting(Submission::request)
+        .containsExactly(WRITE, WRITE, WRITE);
+    assertThat(usage("/a").sessions()).isEqualTo(3);
   }
 
   @Test

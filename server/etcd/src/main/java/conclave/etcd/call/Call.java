@@ -269,6 +269,9 @@ public abstract class Call<Q extends Message> implements ReplyStream {
       return;
     }
     probe.received(request);
+    if (ticket().account().awaitsKey()) {
+      CallProbe.firstKeyOf(request).ifPresent(ticket().account()::usesKey);
+    }
     requestBytes = bytes;
     isHandlerReady = false;
     if (RpcMethods.isUrgent(method)) {
@@ -378,7 +381,7 @@ public abstract class Call<Q extends Message> implements ReplyStream {
   @Override
   public final boolean addWatcher() {
     CallAccount account = ticket().account();
-    if (account.hasMaxWatchers() || !accounts.watchers().take(1)) {
+    if (account.refusesWatcher() || !accounts.watchers().take(1)) {
       return false;
     }
     account.addWatchers(1);

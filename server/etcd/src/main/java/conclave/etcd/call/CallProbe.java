@@ -16,6 +16,7 @@ import conclave.etcd.wire.RangeRequest;
 import conclave.etcd.wire.RequestOp;
 import conclave.etcd.wire.TxnRequest;
 import conclave.etcd.wire.UnlockRequest;
+import conclave.etcd.wire.WatchRequest;
 import conclave.keyspace.Refusal;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
@@ -24,6 +25,7 @@ import conclave.replica.admission.CallTicket;
 import conclave.report.Lists;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -209,6 +211,16 @@ final class CallProbe implements CallObserver.Ended {
   @Override
   public long requestBytes() {
     return request == null ? 0 : request.getSerializedSize();
+  }
+
+  /** Returns the first key that a message names. */
+  static Optional<byte[]> firstKeyOf(Message message) {
+    if (message instanceof WatchRequest watch && watch.hasCreateRequest()) {
+      return Optional.of(watch.getCreateRequest().getKey().toByteArray());
+    }
+    List<Access> accesses = new ArrayList<>();
+    addAccesses(message, accesses);
+    return accesses.stream().findFirst().map(Access::key);
   }
 
   /** Of a transaction, the branch for success stands for both. */

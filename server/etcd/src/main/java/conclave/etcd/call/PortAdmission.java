@@ -2,7 +2,7 @@ package conclave.etcd.call;
 
 import conclave.etcd.host.EtcdHost;
 import conclave.replica.admission.CallAdmission;
-import conclave.state.ClientQuota;
+import conclave.state.ClientQuotas;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ public final class PortAdmission {
     }
 
     @Override
-    public Map<String, ClientQuota> quotas() {
+    public ClientQuotas quotas() {
       return host.quotas().get();
     }
 

@@ -3,9 +3,8 @@ package conclave.etcd.host;
 import conclave.http.PrometheusText;
 import conclave.http.Routes;
 import conclave.replica.admission.Admission;
-import conclave.state.ClientQuota;
+import conclave.state.ClientQuotas;
 import io.netty.channel.ChannelHandler;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -25,7 +24,7 @@ public record EtcdHost(
     Consumer<PrometheusText> metrics,
     Members members,
     Admission admission,
-    Supplier<Map<String, ClientQuota>> quotas,
+    Supplier<ClientQuotas> quotas,
     long maxRequestBytes,
     PortSecurity security,
     @Nullable Supplier<ChannelHandler> words,

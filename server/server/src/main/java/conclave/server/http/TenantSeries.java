@@ -79,6 +79,7 @@ final class TenantSeries {
         use.sentBytes(),
         use.waitedMs(),
         use.quotaMs(),
+        use.refusals(),
         0,
         0,
         0,

@@ -7,14 +7,13 @@ import conclave.protocol.JuteWriter;
 import conclave.protocol.Request;
 import conclave.protocol.Stat;
 import conclave.state.Caller;
-import conclave.state.ClientQuota;
+import conclave.state.ClientQuotas;
 import conclave.state.SnapshotImage;
 import conclave.state.StateMachine;
 import conclave.state.WatchTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Lock;
@@ -216,7 +215,7 @@ public final class SharedTree {
   }
 
   /** The quotas of clients. Any thread, without the lock. */
-  public Map<String, ClientQuota> clientQuotas() {
+  public ClientQuotas clientQuotas() {
     return state.clientQuotas();
   }
 

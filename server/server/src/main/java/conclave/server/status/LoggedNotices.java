@@ -1,6 +1,9 @@
 package conclave.server.status;
 
+import conclave.protocol.Paths;
+import conclave.protocol.tenant.TenantLimit;
 import conclave.server.activity.Event;
+import conclave.server.activity.Names;
 import conclave.server.admin.Counter;
 import conclave.server.admin.LogRate;
 import conclave.server.admin.Recorder;
@@ -17,6 +20,7 @@ public final class LoggedNotices implements Notices {
   /** Limits the messages, because a client may exceed its quota with every request. */
   private final LogRate quotas;
 
+  private final LogRate tenants;
   private final LogRate limits;
   private final LongSupplier nanos;
 
@@ -36,6 +40,7 @@ public final class LoggedNotices implements Notices {
     this.recorder = recorder;
     this.nanos = nanos;
     this.quotas = new LogRate(nanos);
+    this.tenants = new LogRate(nanos);
     this.limits = new LogRate(nanos);
     this.digests = new LogRate(nanos);
   }
@@ -60,14 +65,34 @@ public final class LoggedNotices implements Notices {
   }
 
   @Override
-  public void clientQuotaMalformed(String name) {
-    long others = quotas.next();
+  public void limitsMalformed(long sessionId, String path) {
+    warn(
+        quotas,
+        "Refused the data of %s from session 0x%s: a name, a key or a number in it is wrong. See docs/operate/tenants.md"
+            .formatted(
+                Names.shortened(path.replaceFirst("(/digest:[^:]*:).*", "$1***")),
+                Long.toHexString(sessionId)));
+  }
+
+  @Override
+  public void tenantRefused(String tenant, TenantLimit what, long wouldBe, long limit) {
+    warn(
+        tenants,
+        "Refused a write of tenant %s: its %s would be %s, the limit is %s"
+            .formatted(tenant, what.key(), wouldBe, limit));
+  }
+
+  @Override
+  public void treeRefused(long sessionId, String branch, String what, long wouldBe, long limit) {
+    String place =
+        branch.equals(Paths.ROOT) ? "" : " with the large branch " + Names.shortened(branch);
+    limitExceeded(sessionId, what + place, wouldBe, limit);
+  }
+
+  private void warn(LogRate rate, String text) {
+    long others = rate.next();
     if (others >= 0) {
-      String text =
-          "A part of the client quota for "
-              + name
-              + " is ignored: its key is unknown, or its value is no whole number";
-      LOG.warn("{}. See docs/operate/sizing.md.{}", text, LogRate.andMore(others));
+      LOG.warn("{}.{}", text, LogRate.andMore(others));
       list(others, text);
     }
   }

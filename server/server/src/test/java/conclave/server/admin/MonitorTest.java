@@ -160,7 +160,7 @@ class MonitorTest {
 
   @Test
   void quotasAreShownByNamespace() {
-    server.quotas = Map.of("app", new QuotaUse(10, -1, 3, 100));
+    server.quotas = Map.of("app", new QuotaUse(10, -1, 3, 100, false));
 
     assertThat(mntr())
         .containsEntry("zk_app_quota_count_limit_per_namespace", "10")

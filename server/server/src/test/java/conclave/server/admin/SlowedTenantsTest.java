@@ -14,7 +14,8 @@ class SlowedTenantsTest {
       new SlowedTenants(() -> Map.copyOf(tenants), new ServerMetrics().activity());
 
   private void use(String name, long bytes, long waitedMs) {
-    tenants.merge(name, new TenantUsage(1, bytes, 0, waitedMs, 0, 1, 1, 0, 0), TenantUsage::plus);
+    tenants.merge(
+        name, new TenantUsage(1, bytes, 0, waitedMs, 0, 0, 1, 1, 0, 0), TenantUsage::plus);
   }
 
   @Test

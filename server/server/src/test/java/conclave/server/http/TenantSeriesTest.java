@@ -14,7 +14,8 @@ class TenantSeriesTest {
   private final Map<String, TenantUsage> tenants = new HashMap<>();
 
   private void use(String tenant, long operations) {
-    tenants.merge(tenant, new TenantUsage(operations, 0, 0, 0, 0, 0, 1, 0, 0), TenantUsage::plus);
+    tenants.merge(
+        tenant, new TenantUsage(operations, 0, 0, 0, 0, 0, 0, 1, 0, 0), TenantUsage::plus);
   }
 
   private Map<String, Double> read(String metric) {

@@ -25,6 +25,7 @@ import conclave.http.PageThread;
 import conclave.replica.admission.Admission;
 import conclave.replica.admission.ConnectionThrottle;
 import conclave.replica.admission.ServerLimits;
+import conclave.state.ClientQuotas;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -42,7 +43,6 @@ import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import org.slf4j.LoggerFactory;
 
@@ -145,7 +145,7 @@ public final class EtcdCalls implements Target {
             text -> {},
             (change, user) -> completedFuture(new MemberChange.Refused("the members are fixed")),
             new Admission(ServerLimits.of(ConnectionThrottle.Settings.OFF), () -> 0),
-            Map::of,
+            () -> ClientQuotas.NONE,
             Long.MAX_VALUE,
             new PortSecurity(false, tls -> "", null),
             null,
