@@ -9,10 +9,11 @@ import java.util.function.LongUnaryOperator;
  *
  * @param tenants those that have caused the most load first
  * @param subtrees the largest ones below the root
+ * @param sizes of the tenants that are defined
  */
 @SnakeCase
-public record Tenants(List<Tenant> tenants, List<Subtree> subtrees) {
-  public static final Tenants NONE = new Tenants(List.of(), List.of());
+public record Tenants(List<Tenant> tenants, List<Subtree> subtrees, List<Size> sizes) {
+  public static final Tenants NONE = new Tenants(List.of(), List.of(), List.of());
 
   /**
    * What the clients of one tenant have used on the member.
@@ -73,6 +74,9 @@ public record Tenants(List<Tenant> tenants, List<Subtree> subtrees) {
           ephemerals);
     }
   }
+
+  /** The znodes and keys of a tenant, as {@code du} counts them. */
+  public record Size(String tenant, long bytes, long entries) {}
 
   /** A child of the root, with its descendants. */
   public record Subtree(String path, long znodes, long bytes) {}

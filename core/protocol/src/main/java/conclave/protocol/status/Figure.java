@@ -17,6 +17,7 @@ public enum Figure {
   QUORUM_SIZE,
   ETCD_SPACE_ALARM,
   UNSYNCED_WRITE_AGE_MS,
+  TENANT_COUNT,
   ATTACHED_BACKUPS,
   // Members.
   UPTIME,

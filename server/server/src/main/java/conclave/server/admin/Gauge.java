@@ -107,6 +107,7 @@ public enum Gauge implements ServerMetric {
       Topic.REQUESTS, "in-flight requests", server(ServerView::outstandingRequests)),
   UPTIME(Topic.SERVER, "milliseconds since the start", server(ServerView::uptimeMs)),
   ZNODE_COUNT(Topic.SERVER, "znodes", server(ServerView::nodeCount)),
+  TENANT_COUNT(Topic.SERVER, "tenants that are defined", server(ServerView::tenantCount)),
   WATCH_COUNT(Topic.SERVER, "watches", server(ServerView::watchCount)),
   EPHEMERALS_COUNT(Topic.SERVER, "ephemerals", server(ServerView::ephemeralsCount)),
   APPROXIMATE_DATA_SIZE(

@@ -35,7 +35,7 @@ public enum Listed {
               + SESSION_BYTES * Math.max(connections, view.globalSessionCount())
               + (long) PATH_BYTES * view.ephemeralsCount();
       case WATCHES -> CONNECTION_BYTES * connections + (long) PATH_BYTES * view.watchCount();
-      case TENANTS -> TENANT_BYTES * connections;
+      case TENANTS -> TENANT_BYTES * (connections + view.tenantCount());
       case METRICS ->
           (long) QUOTA_BYTES * view.quotaCount()
               + Arrays.stream(NamespaceMetric.values())

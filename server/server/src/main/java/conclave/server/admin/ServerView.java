@@ -13,6 +13,7 @@ import conclave.state.HighCounter;
 import conclave.state.PathsBySession;
 import conclave.state.QuotaUse;
 import conclave.state.Subtrees;
+import conclave.state.TenantUse;
 import conclave.state.ZxidDigest;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -297,6 +298,12 @@ public interface ServerView {
 
   /** The number of paths that have a quota. */
   int quotaCount();
+
+  /** The number of tenants that are defined. */
+  int tenantCount();
+
+  /** The tenants that are defined, with their sizes, by name. */
+  List<TenantUse> tenantSizes();
 
   WatchSummary dataWatchSummary();
 

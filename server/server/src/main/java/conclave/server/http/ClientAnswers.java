@@ -102,6 +102,13 @@ record ClientAnswers(ServerView view, AdminAccess access) {
             ? new MappedList<>(
                 view.largestSubtrees(),
                 size -> new Tenants.Subtree(size.path(), size.znodes(), size.bytes()))
+            : List.of(),
+        showsTop
+            ? new MappedList<>(
+                view.tenantSizes(),
+                each ->
+                    new Tenants.Size(
+                        each.tenant().name(), each.use().bytes(), each.use().entries()))
             : List.of());
   }
 

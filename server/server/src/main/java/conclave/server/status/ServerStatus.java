@@ -8,6 +8,7 @@ import conclave.protocol.MembershipText;
 import conclave.protocol.Paths;
 import conclave.protocol.Zxid;
 import conclave.protocol.status.MemberState.Enforcement;
+import conclave.protocol.tenant.TenantSpec;
 import conclave.replica.LogPosition;
 import conclave.replica.RoleView;
 import conclave.replica.Serving;
@@ -43,6 +44,7 @@ import conclave.state.SessionExpiry;
 import conclave.state.StateLimits;
 import conclave.state.StateMachine;
 import conclave.state.Subtrees;
+import conclave.state.TenantUse;
 import conclave.state.WatchTable;
 import conclave.state.ZxidDigest;
 import java.nio.file.Path;
@@ -672,6 +674,16 @@ public final class ServerStatus implements ServerView {
   @Override
   public PathsBySession ephemerals() {
     return tree.look(StateMachine::captureEphemerals);
+  }
+
+  @Override
+  public int tenantCount() {
+    return tree.look(state -> state.childCount(TenantSpec.PARENT));
+  }
+
+  @Override
+  public List<TenantUse> tenantSizes() {
+    return tree.look(StateMachine::tenants);
   }
 
   @Override

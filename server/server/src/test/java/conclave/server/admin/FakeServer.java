@@ -15,6 +15,7 @@ import conclave.state.HighCounter;
 import conclave.state.PathsBySession;
 import conclave.state.QuotaUse;
 import conclave.state.Subtrees;
+import conclave.state.TenantUse;
 import conclave.state.ZxidDigest;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -228,6 +229,16 @@ class FakeServer implements ServerView {
   @Override
   public PathsBySession ephemerals() {
     return new PathsBySession(ephemerals, () -> 0);
+  }
+
+  @Override
+  public int tenantCount() {
+    return 0;
+  }
+
+  @Override
+  public List<TenantUse> tenantSizes() {
+    return List.of();
   }
 
   @Override
