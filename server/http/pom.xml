@@ -14,6 +14,7 @@
     <module.name>conclave.http</module.name>
   </properties>
   <dependencies>
+    <dependency><groupId>conclave</groupId><artifactId>conclave-protocol</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -8,10 +8,6 @@ public final class ConfigException extends Exception {
 
   private final boolean nodeMissing;
 
-  ConfigException(String message) {
-    this(message, false);
-  }
-
   ConfigException(String message, boolean nodeMissing) {
     super(message);
     this.nodeMissing = nodeMissing;

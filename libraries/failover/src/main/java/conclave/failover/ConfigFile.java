@@ -2,14 +2,13 @@ package conclave.failover;
 
 import conclave.client.ConnectString;
 import conclave.http.TextFiles;
-import conclave.protocol.FileText;
+import conclave.http.YamlMap;
+import conclave.http.YamlMap.InvalidException;
 import conclave.protocol.HostPort;
 import conclave.protocol.security.HostNames;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -17,13 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.composer.Composer;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.nodes.Node;
-import org.snakeyaml.engine.v2.parser.ParserImpl;
-import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /** Reads a {@link FailoverConfig} from a YAML file. docs/reference/failover.md has all keys. */
 public final class ConfigFile {
@@ -59,37 +51,14 @@ public final class ConfigFile {
 
   private FailoverConfig load(@Nullable String nodeName) throws ConfigException {
     try {
-      return parse(TextFiles.decode(Files.readAllBytes(file)), nodeName);
-    } catch (NoSuchFileException e) {
-      throw new ConfigException("There is no file " + file + ".", e);
-    } catch (IOException e) {
-      throw new ConfigException(file + " can't be read: " + e.getMessage() + ".", e);
+      return YamlMap.read(file, top -> read(top, nodeName));
+    } catch (InvalidException e) {
+      throw new ConfigException(e.text(), e);
     }
   }
 
-  private FailoverConfig parse(String text, @Nullable String nodeName) throws ConfigException {
-    // An invisible character causes errors that seem senseless, often in another line.
-    String invisible = FileText.lineWithInvisible(text);
-    String cause = invisible == null ? "" : " Possible cause: " + invisible + ".";
-    try {
-      return read(text, nodeName);
-    } catch (MarkedYamlEngineException e) {
-      String line = e.getProblemMark().map(mark -> ", line " + (mark.getLine() + 1)).orElse("");
-      throw new ConfigException(file + line + " is not YAML: " + e.getProblem() + "." + cause, e);
-    } catch (YamlEngineException e) {
-      throw new ConfigException(file + " is not YAML: " + e.getMessage() + "." + cause, e);
-    } catch (ConfigException e) {
-      throw cause.isEmpty() ? e : new ConfigException(e.getMessage() + cause, e);
-    }
-  }
-
-  private FailoverConfig read(String text, @Nullable String nodeName) throws ConfigException {
-    LoadSettings settings = LoadSettings.builder().build();
-    Node root =
-        new Composer(settings, new ParserImpl(settings, new StreamReader(settings, text)))
-            .getSingleNode()
-            .orElseThrow(() -> new ConfigException(file + " is empty."));
-    YamlMap top = new YamlMap(file, "", root);
+  private FailoverConfig read(YamlMap top, @Nullable String nodeName)
+      throws InvalidException, ConfigException {
     String ensemble = ensemble(top);
     String parent = parent(top);
     FailoverConfig.Session session = session(top.mapOrEmpty("session"));
@@ -109,7 +78,7 @@ public final class ConfigFile {
 
   // --- the ensemble
 
-  private String ensemble(YamlMap top) throws ConfigException {
+  private String ensemble(YamlMap top) throws InvalidException {
     String text = top.text("ensemble", "the servers, such as zk1:2181,zk2:2181,zk3:2181");
     try {
       ConnectString.parse(text);
@@ -119,7 +88,7 @@ public final class ConfigFile {
     }
   }
 
-  private static String parent(YamlMap top) throws ConfigException {
+  private static String parent(YamlMap top) throws InvalidException {
     String text = top.text("parent", "the path of a znode, such as /failover/redis");
     String problem = conclave.protocol.Paths.problem(text);
     if (problem != null || text.equals("/")) {
@@ -130,7 +99,7 @@ public final class ConfigFile {
     return text;
   }
 
-  private FailoverConfig.Session session(YamlMap map) throws ConfigException {
+  private FailoverConfig.Session session(YamlMap map) throws InvalidException {
     int timeoutMs = (int) map.duration("timeout", 10_000, 500, HOUR_MS);
     long aheadMs = map.duration("demoteAhead", 0, 1, timeoutMs / 2);
     List<String> auth = map.words("auth", List.of());
@@ -155,7 +124,7 @@ public final class ConfigFile {
   }
 
   private static FailoverConfig.Access access(YamlMap map, boolean hasCredentials)
-      throws ConfigException {
+      throws InvalidException {
     String acl = map.text("acl", hasCredentials ? "readable" : "open", "open, readable or creator");
     FailoverConfig.Access access =
         switch (acl) {
@@ -173,7 +142,7 @@ public final class ConfigFile {
 
   // --- nodes
 
-  private static List<NodeConfig> nodes(YamlMap map) throws ConfigException {
+  private static List<NodeConfig> nodes(YamlMap map) throws InvalidException {
     List<NodeConfig> nodes = new ArrayList<>();
     for (String name : map.keys()) {
       YamlMap node = map.map(name, "address, controller and optionally priority and vars");
@@ -208,7 +177,7 @@ public final class ConfigFile {
    */
   private static NodeConfig self(
       YamlMap top, List<NodeConfig> nodes, @Nullable String given, String written)
-      throws ConfigException {
+      throws InvalidException, ConfigException {
     String all = String.join(", ", nodes.stream().map(NodeConfig::name).toList());
     if (ANY_NODE.equals(given)) {
       return nodes.get(0);
@@ -217,7 +186,7 @@ public final class ConfigFile {
     if (wanted.isEmpty()) {
       String message =
           "doesn't name this node; give --node NAME or a key \"node\" with one of " + all;
-      throw new ConfigException(String.valueOf(top.wrongHere(message).getMessage()), true);
+      throw new ConfigException(top.wrongHere(message).text(), true);
     }
     return nodes.stream()
         .filter(node -> node.name().equals(wanted))
@@ -227,7 +196,7 @@ public final class ConfigFile {
 
   // --- health, hooks, fencing
 
-  private FailoverConfig.Health health(YamlMap map) throws ConfigException {
+  private FailoverConfig.Health health(YamlMap map) throws InvalidException {
     long timeoutMs = map.duration("timeout", 5_000, 10, HOUR_MS);
     Call check = map.has("tcp") ? tcp(map, timeoutMs) : null;
     Call other = commandOrHttp(map, timeoutMs);
@@ -248,7 +217,7 @@ public final class ConfigFile {
     return health;
   }
 
-  private static Call tcp(YamlMap map, long timeoutMs) throws ConfigException {
+  private static Call tcp(YamlMap map, long timeoutMs) throws InvalidException {
     String address = map.address("tcp");
     int colon = address.lastIndexOf(':');
     String send = map.exactText("send", TcpCheck.MAX_TEXT_BYTES);
@@ -264,7 +233,7 @@ public final class ConfigFile {
         timeoutMs);
   }
 
-  private Map<Transition, Call> hooks(YamlMap map) throws ConfigException {
+  private Map<Transition, Call> hooks(YamlMap map) throws InvalidException {
     Map<Transition, Call> hooks = new EnumMap<>(Transition.class);
     for (Transition transition : Transition.values()) {
       boolean optional = transition == Transition.FOLLOW;
@@ -276,7 +245,7 @@ public final class ConfigFile {
     return hooks;
   }
 
-  private Call hook(YamlMap map) throws ConfigException {
+  private Call hook(YamlMap map) throws InvalidException {
     Call call = commandOrHttp(map, map.duration("timeout", 30_000, 10, HOUR_MS));
     if (call == null) {
       throw map.wrongHere("needs exactly one of command and http");
@@ -286,7 +255,7 @@ public final class ConfigFile {
   }
 
   /** Returns null if the mapping has neither key. */
-  private @Nullable Call commandOrHttp(YamlMap map, long timeoutMs) throws ConfigException {
+  private @Nullable Call commandOrHttp(YamlMap map, long timeoutMs) throws InvalidException {
     boolean command = map.has("command");
     boolean http = map.has("http");
     if (command && http) {
@@ -296,7 +265,7 @@ public final class ConfigFile {
   }
 
   /** A string is a shell command; a list is a program with its arguments. */
-  private static Call.Command command(YamlMap map, long timeoutMs) throws ConfigException {
+  private static Call.Command command(YamlMap map, long timeoutMs) throws InvalidException {
     List<String> words = map.words("command", List.of());
     if (words.isEmpty() || words.get(0).isBlank()) {
       throw map.wrong(
@@ -306,7 +275,7 @@ public final class ConfigFile {
         map.isList("command") ? words : List.of("/bin/sh", "-c", words.get(0)), timeoutMs);
   }
 
-  private static Call.Http http(YamlMap map, long timeoutMs) throws ConfigException {
+  private static Call.Http http(YamlMap map, long timeoutMs) throws InvalidException {
     String url = map.text("http", "a URL");
     String plain = withoutVariables(url);
     try {
@@ -344,7 +313,7 @@ public final class ConfigFile {
     return text.replaceAll("\\$\\{[^}]*\\}", "0");
   }
 
-  private List<FencingMethod> fencing(YamlMap top) throws ConfigException {
+  private List<FencingMethod> fencing(YamlMap top) throws InvalidException {
     List<FencingMethod> methods = new ArrayList<>();
     for (YamlMap map :
         top.maps(
@@ -364,7 +333,7 @@ public final class ConfigFile {
     return methods;
   }
 
-  private Call fencingCall(YamlMap list, String name) throws ConfigException {
+  private Call fencingCall(YamlMap list, String name) throws InvalidException {
     YamlMap map = list.map(name, "its settings");
     long timeoutMs = map.duration("timeout", 5_000, 10, HOUR_MS);
     Call call =
@@ -379,18 +348,18 @@ public final class ConfigFile {
     return call;
   }
 
-  private static Call shell(YamlMap map, long timeoutMs) throws ConfigException {
+  private static Call shell(YamlMap map, long timeoutMs) throws InvalidException {
     return command(map, timeoutMs);
   }
 
-  private static Call webRequest(YamlMap map, long timeoutMs) throws ConfigException {
+  private static Call webRequest(YamlMap map, long timeoutMs) throws InvalidException {
     Call.Http call = http(map, timeoutMs);
     return map.has("method")
         ? call
         : new Call.Http("POST", call.url(), call.headers(), call.body(), call.status(), timeoutMs);
   }
 
-  private static Call ssh(YamlMap map, long timeoutMs) throws ConfigException {
+  private static Call ssh(YamlMap map, long timeoutMs) throws InvalidException {
     String target = map.text("to", "${CONCLAVE_TARGET_HOST}", "user@host, or a host");
     if (!RunningCall.isSshTarget(withoutVariables(target))) {
       throw map.wrong("to", "is \"" + target + "\"; expected user@host, or a host");
@@ -409,7 +378,7 @@ public final class ConfigFile {
 
   // --- election, secret
 
-  private static FailoverConfig.Election election(YamlMap map) throws ConfigException {
+  private static FailoverConfig.Election election(YamlMap map) throws InvalidException {
     String never = map.text("failBack", "never", "never, or a time");
     FailoverConfig.Election election =
         new FailoverConfig.Election(
@@ -422,7 +391,7 @@ public final class ConfigFile {
     return election;
   }
 
-  private String secret(YamlMap top) throws ConfigException {
+  private String secret(YamlMap top) throws InvalidException {
     String name = top.text("secretFile", "", "the path of a file");
     if (name.isEmpty() || !readsSecret) {
       return "";

@@ -17,9 +17,9 @@
  * <p><b>Each metric is an enum constant,</b> from which both {@code mntr} and Prometheus's format
  * are produced. Prometheus's Java client would need a second registry of the same metrics.
  *
- * <p><b>{@link conclave.http.TextFiles} decodes the text files of all modules.</b> It needs a
- * library, and this is the only module outside the core that the server, {@code failover} and the
- * tools all use.
+ * <p><b>{@link conclave.http.TextFiles} decodes the text files of all modules,</b> and {@link
+ * conclave.http.YamlMap} reads Conclave's own YAML files. They need a library, and this is the only
+ * module outside the core that the server, {@code failover} and the tools all use.
  *
  * <p><b>The jar of {@code failover} contains shaded copies of {@code http} and Netty.</b> An
  * application may have Netty 4.1 for ZooKeeper's client, and the HTTP codec of Netty 4.2 doesn't

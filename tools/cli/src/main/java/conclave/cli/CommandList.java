@@ -36,6 +36,7 @@ import conclave.cli.shell.ShellEntry;
 import conclave.cli.simulate.SimulateCommand;
 import conclave.cli.status.HealthCommand;
 import conclave.cli.status.StatusCommand;
+import conclave.cli.tenant.TenantCommand;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -63,6 +64,7 @@ final class CommandList {
     commands.put("du", DuCommand::new);
     commands.put("report", ReportCommand::new);
     commands.put("console", ConsoleCommand::new);
+    commands.put("tenant", TenantCommand::new);
     commands.put("member", MemberCommand::new);
     commands.put("failover", FailoverCommand::new);
     commands.put("simulate", SimulateCommand::new);

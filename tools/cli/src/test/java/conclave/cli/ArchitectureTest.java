@@ -54,7 +54,7 @@ class ArchitectureTest {
           Map.entry("protocol", List.of()),
           Map.entry("state", List.of("protocol", "keyspace")),
           Map.entry("keyspace", List.of("protocol")),
-          Map.entry("http", List.of()),
+          Map.entry("http", List.of("protocol")),
           Map.entry("report", List.of()),
           Map.entry("etcd", List.of("protocol", "keyspace", "state", "replica", "http", "report")),
           Map.entry("consensus", List.of("protocol")),

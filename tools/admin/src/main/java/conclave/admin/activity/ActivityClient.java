@@ -16,6 +16,7 @@ import conclave.report.Diagnostics;
 import conclave.report.Lists;
 import conclave.report.Outcome;
 import conclave.report.SizeList;
+import conclave.report.Tenants;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -65,6 +66,11 @@ public record ActivityClient(
   /** Asks all members for their elections, slow disks and pauses, which need no login. */
   public List<Answer<Lists>> events() {
     return askAll("events", Lists.class);
+  }
+
+  /** Asks all members what their tenants use. */
+  public List<Answer<Tenants>> tenants() {
+    return askAll("tenants", Tenants.class);
   }
 
   public List<Answer<Diagnostics>> diagnostics() {

@@ -27,7 +27,7 @@ public final class SubtreeException extends RuntimeException {
     this.kind = kind;
   }
 
-  SubtreeException(Kind kind, String message) {
+  public SubtreeException(Kind kind, String message) {
     this(kind, message, null);
   }
 

@@ -3,6 +3,7 @@ package conclave.admin.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import conclave.protocol.Paths;
+import conclave.protocol.tenant.QuotaMarks;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -82,6 +83,29 @@ public record Quota(
         other.countHardLimit > -1 ? other.countHardLimit : countHardLimit,
         other.byteHardLimit > -1 ? other.byteHardLimit : byteHardLimit,
         others);
+  }
+
+  /**
+   * Returns this quota with a mark on each hard limit that {@code set} has, and none without one.
+   */
+  public Quota markedFor(Quota set) {
+    Map<String, Long> marked = new TreeMap<>(others);
+    mark(marked, QuotaMarks.COUNT, countHardLimit, set.countHardLimit);
+    mark(marked, QuotaMarks.BYTES, byteHardLimit, set.byteHardLimit);
+    return new Quota(count, bytes, countHardLimit, byteHardLimit, marked);
+  }
+
+  private static void mark(Map<String, Long> marks, String key, long limit, long setLimit) {
+    if (limit < 0) {
+      marks.remove(key);
+    } else if (setLimit > -1) {
+      marks.put(key, 1L);
+    }
+  }
+
+  /** Returns the text of limits as ZooKeeper's shell would have written it. */
+  public static String withoutMarks(String text) {
+    return text.replaceAll(";(" + QuotaMarks.COUNT + "|" + QuotaMarks.BYTES + ")=1", "");
   }
 
   /** Returns the parent of the quota's znodes. */

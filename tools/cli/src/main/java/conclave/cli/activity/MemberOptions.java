@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of the commands that ask all members for their lists. */
-final class MemberOptions {
+public final class MemberOptions {
   @Option(
       names = "--timeout",
       paramLabel = "DURATION",
@@ -40,10 +40,10 @@ final class MemberOptions {
   @Mixin TargetOptions connection = new TargetOptions();
 
   /** The members, and their state at the first round of the survey. */
-  record Found(EnsembleSurvey survey, EnsembleReport status, ActivityClient client) {}
+  public record Found(EnsembleSurvey survey, EnsembleReport status, ActivityClient client) {}
 
   /** Finds the other members from the listed ones, as {@code status} does. */
-  Found findAll() throws CommandFailure {
+  public Found findAll() throws CommandFailure {
     Target target = checkedTarget();
     EnsembleSurvey survey =
         new EnsembleSurvey(
@@ -59,7 +59,8 @@ final class MemberOptions {
     return clientOf(target, target.listed());
   }
 
-  private Target checkedTarget() throws CommandFailure {
+  /** Returns the servers and the login. */
+  public Target checkedTarget() throws CommandFailure {
     Target target = connection.target();
     if (TargetOptions.listed(target).isEmpty()) {
       throw new CommandFailure(

@@ -1,5 +1,6 @@
 package conclave.cli.common;
 
+import conclave.admin.text.Quota;
 import conclave.client.ConclaveException;
 import conclave.client.ConnectionLostException;
 import conclave.client.ConnectionLostException.Obstacle;
@@ -12,6 +13,8 @@ import conclave.protocol.ErrorCode;
 import conclave.protocol.OpCode;
 import conclave.protocol.Paths;
 import conclave.protocol.SequenceCounter;
+import conclave.protocol.tenant.TenantLimit;
+import conclave.protocol.tenant.TenantSpec;
 import org.jspecify.annotations.Nullable;
 
 /** Turns client exceptions into messages that say what to do. */
@@ -88,6 +91,19 @@ public final class Explain {
     return message + "." + advice;
   }
 
+  /** Returns the causes that BADARGUMENTS can have for a path. The protocol names none. */
+  public static String badArguments(OpCode op, String path) {
+    if (path.startsWith(Paths.QUOTA + "/") && Quota.isLimits(Paths.name(path))) {
+      return "A client quota needs a name with a scheme, or default, and has whole numbers for %s."
+          .formatted(TenantLimit.keys(TenantLimit.OF_CLIENTS));
+    }
+    if (TenantSpec.nameAt(path) != null) {
+      return "Define tenants with \"conclave tenant apply\".";
+    }
+    return "Its arguments are wrong, or its tenant or the tree (maxTreeBytes) is full; \"conclave status\" and the leader's log name the limit."
+        + (op.createsZnode() ? " " + SequenceCounter.cureFor(path) + "." : "");
+  }
+
   public static String refusal(OpCode op, String path, ErrorCode error, String message) {
     return switch (error) {
       case NO_NODE ->
@@ -112,11 +128,7 @@ public final class Explain {
           "The server does not support "
               + op
               + "; TTL znodes need zookeeper.extendedTypesEnabled=true on the servers.";
-      case BAD_ARGUMENTS ->
-          "The server does not accept these arguments for "
-              + path
-              + ", or it has reached a limit, as with a full tree (maxTreeBytes). The server's log names the limit."
-              + (op.createsZnode() ? " " + SequenceCounter.cureFor(path) + "." : "");
+      case BAD_ARGUMENTS -> "The server refused " + path + ". " + badArguments(op, path);
       case QUOTA_EXCEEDED -> "The quota that applies to " + path + " is exceeded.";
       case NOT_READ_ONLY -> "The server has lost its quorum and refuses writes; try again later.";
       case THROTTLED_OP -> "The server is overloaded and refused the request; try again.";

@@ -21,7 +21,7 @@ public enum CommandGroups {
       "member",
       "failover"),
   CAUSES("Find causes", "top", "du", "report"),
-  SECURITY("Secure an ensemble", "init", "cert"),
+  SECURITY("Secure and share an ensemble", "init", "cert", "tenant"),
   ZNODES(
       "Read and write znodes and keys",
       "get",

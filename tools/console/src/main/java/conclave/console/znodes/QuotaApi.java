@@ -101,13 +101,14 @@ public final class QuotaApi {
 
   private static byte[] encode(Fields body, Quota before) {
     ToLongFunction<String> limit = name -> body.number(name, -1, -1, Long.MAX_VALUE);
-    return new Quota(
+    Quota quota =
+        new Quota(
             limit.applyAsLong("count"),
             limit.applyAsLong("bytes"),
             limit.applyAsLong("countHardLimit"),
             limit.applyAsLong("byteHardLimit"),
-            before.others())
-        .toBytes();
+            before.others());
+    return quota.markedFor(quota).toBytes();
   }
 
   /** Servers apply only one quota between a znode and the root. */

@@ -1,14 +1,13 @@
 package conclave.launch.secure;
 
-import conclave.admin.subtree.TopZnodes;
+import conclave.admin.subtree.SharedParents;
 import conclave.client.BlockingClient;
-import conclave.client.ConclaveClient;
 import conclave.launch.LaunchException;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.Id;
-import conclave.protocol.Paths;
 import conclave.protocol.Stat;
+import conclave.protocol.tenant.TenantSpec;
 import conclave.server.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,11 +31,7 @@ record SubtreeAccess(BlockingClient administrator, String application) {
 
   /** Fails unless the text can be the top of an application's subtree. */
   static void checkPath(String path) throws LaunchException {
-    String problem = Paths.problem(path);
-    if (problem == null
-        && (path.equals(Paths.ROOT) || (path + "/").startsWith(Paths.ZOOKEEPER + "/"))) {
-      problem = "it belongs to the administrator";
-    }
+    String problem = TenantSpec.problemOfTop(path);
     if (problem != null) {
       throw new LaunchException(ExitCode.BAD_INVOCATION, "--path " + path + ": " + problem + ".");
     }
@@ -48,46 +43,20 @@ record SubtreeAccess(BlockingClient administrator, String application) {
    * @return the ancestors that every client may change
    */
   List<String> grant(String path) throws LaunchException {
-    List<String> missing = new ArrayList<>();
-    List<String> open = new ArrayList<>();
-    for (String above = Paths.parent(path);
-        !above.equals(Paths.ROOT);
-        above = Paths.parent(above)) {
-      if (administrator.exists(above).isEmpty()) {
-        missing.add(0, above);
-        continue;
-      }
-      List<Acl> acl = administrator.getAcl(above);
-      if (acl.equals(TopZnodes.ONLY_SUPER_USER) && TopZnodes.isTop(above)) {
-        share(above, path);
-      } else if (!mayRead(acl)) {
-        throw refusal("%s is below %s, which %s may not read".formatted(path, above, application));
-      }
-      if (acl.stream().anyMatch(it -> it.id().equals(Id.ANYONE) && (it.perms() & ~Acl.READ) != 0)) {
-        open.add(above);
-      }
+    SharedParents parents = SharedParents.of(administrator, path, List.of(identity(application)));
+    if (parents.isClosedForData()) {
+      throw new LaunchException(
+          ExitCode.BAD_INVOCATION,
+          "%s is private, and has data besides %s. To let all applications reach its open znodes, run \"conclave shell setAcl %1$s x509:CN=%3$s:cdrwa,world:anyone:r\". Or choose another --path."
+              .formatted(parents.closed(), path, Register.ADMINISTRATOR));
     }
-    missing.forEach(
-        parent -> administrator.create(parent, new byte[0], CreateMode.PERSISTENT, SHARED_PARENT));
+    if (parents.closed() != null) {
+      throw refusal(
+          "%s is below %s, which %s may not read".formatted(path, parents.closed(), application));
+    }
+    parents.prepare(administrator, SHARED_PARENT);
     close(path);
-    return open;
-  }
-
-  /** Lets applications through a private top znode, unless that would reveal other data. */
-  private void share(String top, String path) throws LaunchException {
-    for (String child = path; !child.equals(top); child = Paths.parent(child)) {
-      int expected = administrator.exists(child).isPresent() ? 1 : 0;
-      if (administrator
-          .exists(Paths.parent(child))
-          .filter(stat -> stat.dataLength() > 0 || stat.numChildren() > expected)
-          .isPresent()) {
-        throw new LaunchException(
-            ExitCode.BAD_INVOCATION,
-            "%s is private, and has data besides %s. To let all applications reach its open znodes, run \"conclave shell setAcl %1$s x509:CN=%3$s:cdrwa,world:anyone:r\". Or choose another --path."
-                .formatted(top, path, Register.ADMINISTRATOR));
-      }
-    }
-    administrator.setAcl(top, SHARED_PARENT, ConclaveClient.ANY_VERSION);
+    return parents.open();
   }
 
   private void close(String path) throws LaunchException {
@@ -125,12 +94,6 @@ record SubtreeAccess(BlockingClient administrator, String application) {
 
   boolean isOwn(Acl entry) {
     return entry.id().equals(identity(application));
-  }
-
-  private boolean mayRead(List<Acl> acl) {
-    return acl.stream()
-        .anyMatch(entry ->
-            (entry.perms() & Acl.READ) != 0 && (isOwn(entry) || entry.id().equals(Id.ANYONE)));
   }
 
   private static LaunchException refusal(String reason) {

@@ -14,7 +14,6 @@ import conclave.client.SessionEndedException;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.OpCode;
 import conclave.protocol.Paths;
-import conclave.protocol.SequenceCounter;
 import conclave.server.config.Guess;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
@@ -98,9 +97,7 @@ public final class Refusals {
               + path
               + "; the server has lost its quorum and accepts only reads.";
       case BAD_ARGUMENTS ->
-          "Arguments are not valid : %s.%s"
-              .formatted(
-                  path, e.op().createsZnode() ? " " + SequenceCounter.cureFor(path) + "." : "");
+          "Arguments are not valid : %s. %s".formatted(path, Explain.badArguments(e.op(), path));
       case QUOTA_EXCEEDED ->
           "Quota has exceeded : " + path + "; \"listquota\" shows the limit above it.";
       case NO_WATCHER -> noWatcher(path);

@@ -46,11 +46,12 @@ public final class DelQuotaCommand implements ShellCommand {
     Quota before = Quota.parse(shell.ask(client -> client.getData(limits)).data());
     Quota after =
         new Quota(
-            count ? -1 : before.count(),
-            bytes ? -1 : before.bytes(),
-            hardCount ? -1 : before.countHardLimit(),
-            hardBytes ? -1 : before.byteHardLimit(),
-            before.others());
+                count ? -1 : before.count(),
+                bytes ? -1 : before.bytes(),
+                hardCount ? -1 : before.countHardLimit(),
+                hardBytes ? -1 : before.byteHardLimit(),
+                before.others())
+            .markedFor(Quota.NONE);
     shell.ask(client -> client.setData(limits, after.toBytes(), ConclaveClient.ANY_VERSION));
   }
 

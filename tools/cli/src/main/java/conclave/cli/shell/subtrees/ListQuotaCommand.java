@@ -32,7 +32,7 @@ public final class ListQuotaCommand implements ShellCommand {
       shell.tell("quota for " + path + " does not exist.");
       return;
     }
-    String limit = text(limits.orThrow());
+    String limit = Quota.withoutMarks(text(limits.orThrow()));
     String statistics = text(shell.ask(client -> client.getData(Quota.statisticsOf(path))));
     if (shell.json()) {
       shell.printJson(new Shown(path, limit, statistics));

@@ -124,7 +124,8 @@ public final class SetQuotaCommand implements ShellCommand {
     Outcome<Node> before = shell.await(shell.client().getData(limits));
     if (before.was(Refusal.NO_NODE)) {
       shell.await(shell.client().ensurePath(Quota.place(path)));
-      shell.ask(client -> client.create(limits, quota.toBytes(), CreateMode.PERSISTENT));
+      shell.ask(
+          client -> client.create(limits, quota.markedFor(quota).toBytes(), CreateMode.PERSISTENT));
       shell.ask(client ->
           client.create(
               Quota.statisticsOf(path),
@@ -133,7 +134,10 @@ public final class SetQuotaCommand implements ShellCommand {
       warn(shell, path, quota);
       return;
     }
-    Quota after = Quota.parse(shell.ask(client -> client.getData(limits)).data()).with(quota);
+    Quota after =
+        Quota.parse(shell.ask(client -> client.getData(limits)).data())
+            .with(quota)
+            .markedFor(quota);
     warn(shell, path, after);
     shell.ask(client -> client.setData(limits, after.toBytes(), ConclaveClient.ANY_VERSION));
   }

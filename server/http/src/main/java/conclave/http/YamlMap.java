@@ -1,8 +1,11 @@
-package conclave.failover;
+package conclave.http;
 
 import conclave.protocol.DurationText;
 import conclave.protocol.FileText;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -11,18 +14,41 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
+import org.snakeyaml.engine.v2.composer.Composer;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /**
  * A mapping of a YAML file, read key by key. Errors name the file, the line and the key. {@link
  * #done} refuses unknown keys.
  */
-final class YamlMap {
+public final class YamlMap {
+  /** The file is wrong. The message is for the user. */
+  public static final class InvalidException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    InvalidException(String message, @Nullable Throwable cause) {
+      super(message, cause);
+    }
+
+    public String text() {
+      return String.valueOf(getMessage());
+    }
+  }
+
+  /** Turns a file's top mapping into a value. */
+  public interface Reader<T, E extends Exception> {
+    T read(YamlMap top) throws InvalidException, E;
+  }
 
   private final Path file;
   private final String path;
@@ -31,7 +57,7 @@ final class YamlMap {
   private final Map<String, Node> keys = new LinkedHashMap<>();
   private final Set<String> asked = new LinkedHashSet<>();
 
-  YamlMap(Path file, String path, Node node) throws ConfigException {
+  private YamlMap(Path file, String path, Node node) throws InvalidException {
     this.file = file;
     this.path = path;
     at = node;
@@ -50,11 +76,45 @@ final class YamlMap {
     }
   }
 
-  Set<String> keys() {
+  /** Reads a file. */
+  public static <T, E extends Exception> T read(Path file, Reader<T, E> reader)
+      throws InvalidException, E {
+    String text = textOf(file);
+    // An invisible character causes errors that seem senseless, often in another line.
+    String invisible = FileText.lineWithInvisible(text);
+    String cause = invisible == null ? "" : " Possible cause: " + invisible + ".";
+    LoadSettings settings = LoadSettings.builder().build();
+    try {
+      Node root =
+          new Composer(settings, new ParserImpl(settings, new StreamReader(settings, text)))
+              .getSingleNode()
+              .orElseThrow(() -> new InvalidException(file + " is empty.", null));
+      return reader.read(new YamlMap(file, "", root));
+    } catch (MarkedYamlEngineException e) {
+      String line = e.getProblemMark().map(mark -> ", line " + (mark.getLine() + 1)).orElse("");
+      throw new InvalidException(file + line + " is not YAML: " + e.getProblem() + "." + cause, e);
+    } catch (YamlEngineException e) {
+      throw new InvalidException(file + " is not YAML: " + e.getMessage() + "." + cause, e);
+    } catch (InvalidException e) {
+      throw cause.isEmpty() ? e : new InvalidException(e.text() + cause, e);
+    }
+  }
+
+  private static String textOf(Path file) throws InvalidException {
+    try {
+      return TextFiles.decode(Files.readAllBytes(file));
+    } catch (NoSuchFileException e) {
+      throw new InvalidException("There is no file " + file + ".", e);
+    } catch (IOException e) {
+      throw new InvalidException(file + " can't be read: " + e.getMessage() + ".", e);
+    }
+  }
+
+  public Set<String> keys() {
     return values.keySet();
   }
 
-  boolean has(String key) {
+  public boolean has(String key) {
     asked.add(key);
     return values.containsKey(key);
   }
@@ -64,7 +124,7 @@ final class YamlMap {
     return values.get(key);
   }
 
-  private Node need(String key, String what) throws ConfigException {
+  private Node need(String key, String what) throws InvalidException {
     Node node = find(key);
     if (node == null) {
       throw wrong(at, named(key) + " is missing; expected " + what);
@@ -74,17 +134,17 @@ final class YamlMap {
 
   // --- values
 
-  String text(String key, String what) throws ConfigException {
+  public String text(String key, String what) throws InvalidException {
     return scalar(key, need(key, what), what);
   }
 
-  String text(String key, String otherwise, String what) throws ConfigException {
+  public String text(String key, String otherwise, String what) throws InvalidException {
     Node node = find(key);
     return node == null ? otherwise : scalar(key, node, what);
   }
 
   /** Returns a string with all its white space; empty if the key is missing. */
-  String exactText(String key, int mostBytes) throws ConfigException {
+  public String exactText(String key, int mostBytes) throws InvalidException {
     Node node = find(key);
     if (node == null) {
       return "";
@@ -102,7 +162,7 @@ final class YamlMap {
     return text;
   }
 
-  private String scalar(String key, Node node, String what) throws ConfigException {
+  private String scalar(String key, Node node, String what) throws InvalidException {
     if (node instanceof ScalarNode scalar && !scalar.getValue().isBlank()) {
       String text = scalar.getValue().strip();
       // For example, two nodes with parents that only look alike would both become active.
@@ -116,7 +176,8 @@ final class YamlMap {
   }
 
   /** Returns a duration in milliseconds. The value must have a unit. */
-  long duration(String key, long otherwiseMs, long leastMs, long mostMs) throws ConfigException {
+  public long duration(String key, long otherwiseMs, long leastMs, long mostMs)
+      throws InvalidException {
     Node node = find(key);
     if (node == null) {
       return otherwiseMs;
@@ -135,13 +196,13 @@ final class YamlMap {
     throw wrong(node, named(key) + " is \"" + text + "\"; expected " + what);
   }
 
-  static String shown(long ms) {
+  private static String shown(long ms) {
     return ms % 3_600_000 == 0 && ms > 0
         ? ms / 3_600_000 + "h"
         : ms % 1_000 == 0 && ms > 0 ? ms / 1_000 + "s" : ms + "ms";
   }
 
-  int number(String key, int otherwise, int least, int most) throws ConfigException {
+  public int number(String key, int otherwise, int least, int most) throws InvalidException {
     Node node = find(key);
     if (node == null) {
       return otherwise;
@@ -160,7 +221,7 @@ final class YamlMap {
     throw wrong(node, named(key) + " is " + text + "; expected " + what);
   }
 
-  boolean flag(String key, boolean otherwise) throws ConfigException {
+  public boolean flag(String key, boolean otherwise) throws InvalidException {
     Node node = find(key);
     if (node == null) {
       return otherwise;
@@ -175,7 +236,7 @@ final class YamlMap {
   }
 
   /** Returns an address in the form {@code host:port}. */
-  String address(String key) throws ConfigException {
+  public String address(String key) throws InvalidException {
     String what = "a host and a port, such as 10.0.0.1:6379";
     Node node = need(key, what);
     String text = scalar(key, node, what);
@@ -193,7 +254,7 @@ final class YamlMap {
   }
 
   /** Returns a list of strings. A single string counts as a list with one element. */
-  List<String> words(String key, List<String> otherwise) throws ConfigException {
+  public List<String> words(String key, List<String> otherwise) throws InvalidException {
     Node node = find(key);
     if (node == null) {
       return otherwise;
@@ -211,12 +272,12 @@ final class YamlMap {
     return words;
   }
 
-  boolean isList(String key) {
+  public boolean isList(String key) {
     return find(key) instanceof SequenceNode;
   }
 
   /** Returns a mapping of keys to strings. */
-  Map<String, String> texts(String key) throws ConfigException {
+  public Map<String, String> texts(String key) throws InvalidException {
     Map<String, String> texts = new LinkedHashMap<>();
     if (find(key) != null) {
       YamlMap map = map(key, "");
@@ -227,12 +288,12 @@ final class YamlMap {
     return texts;
   }
 
-  YamlMap map(String key, String what) throws ConfigException {
+  public YamlMap map(String key, String what) throws InvalidException {
     return new YamlMap(file, named(key), need(key, what));
   }
 
   /** Returns an empty mapping if the key is missing. */
-  YamlMap mapOrEmpty(String key) throws ConfigException {
+  public YamlMap mapOrEmpty(String key) throws InvalidException {
     Node node = find(key);
     return node == null
         ? new YamlMap(
@@ -245,7 +306,7 @@ final class YamlMap {
         : new YamlMap(file, named(key), node);
   }
 
-  List<YamlMap> maps(String key, String what) throws ConfigException {
+  public List<YamlMap> maps(String key, String what) throws InvalidException {
     Node node = need(key, what);
     if (!(node instanceof SequenceNode sequence)) {
       throw wrong(node, named(key) + " is not valid; expected " + what);
@@ -260,7 +321,7 @@ final class YamlMap {
   // --- errors
 
   /** Refuses unknown keys. Otherwise a mistyped key would silently leave the default in effect. */
-  void done() throws ConfigException {
+  public void done() throws InvalidException {
     for (Map.Entry<String, Node> key : keys.entrySet()) {
       if (!asked.contains(key.getKey())) {
         throw wrong(
@@ -273,11 +334,11 @@ final class YamlMap {
     }
   }
 
-  ConfigException wrong(String key, String text) {
+  public InvalidException wrong(String key, String text) {
     return wrong(values.getOrDefault(key, at), named(key) + " " + text);
   }
 
-  ConfigException wrongHere(String text) {
+  public InvalidException wrongHere(String text) {
     return wrong(at, (path.isEmpty() ? "the file" : path) + " " + text);
   }
 
@@ -285,8 +346,8 @@ final class YamlMap {
     return path.isEmpty() ? key : path + "." + key;
   }
 
-  private ConfigException wrong(Node node, String text) {
+  private InvalidException wrong(Node node, String text) {
     String line = node.getStartMark().map(mark -> ", line " + (mark.getLine() + 1)).orElse("");
-    return new ConfigException(file + line + ": " + text + ".");
+    return new InvalidException(file + line + ": " + text + ".", null);
   }
 }
