@@ -28,7 +28,10 @@ final class Comparison {
           "keys: revision=" + own.revision() + " model=" + keys.revision());
       check(state.sessions().equals(model.sessions()), member, "sessions=" + state.sessions());
       for (String path : model.paths()) {
-        if (!path.equals(Paths.ROOT) && !path.equals(Paths.ZOOKEEPER)) {
+        // The statistics of quotas are in no transaction.
+        if (!path.equals(Paths.ROOT)
+            && !path.equals(Paths.ZOOKEEPER)
+            && !path.startsWith(Paths.QUOTA)) {
           compare(member, state, path, Objects.requireNonNull(model.now(path)));
         }
       }

@@ -96,6 +96,7 @@ final class TreeModel {
   TreeModel() {
     history("/").nodes.put(-1L, new Node());
     history(Paths.ZOOKEEPER).nodes.put(-1L, new Node());
+    history(Paths.QUOTA).nodes.put(-1L, new Node());
   }
 
   private History history(String path) {

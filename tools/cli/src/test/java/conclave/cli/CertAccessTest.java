@@ -64,6 +64,33 @@ class CertAccessTest {
     return captured.out() + captured.err();
   }
 
+  @Test
+  void tenantGetsItsPathAndKeysInASecureEnsemble() throws Exception {
+    cert("client mail");
+    cert("client other-mail");
+    Path file =
+        Files.writeString(
+            dir.resolve("tenants.yaml"),
+            """
+            tenants:
+              mail: {logins: ["x509:CN=mail", "etcd:mail"], paths: [/post/mail], prefixes: [mail/]}
+            """);
+    String admin = " --profile " + dir.resolve("admin.profile");
+
+    run(0, "tenant apply " + file + admin);
+
+    as("mail", 0, "create /post/mail/a");
+    as("mail", 0, "key put mail/a b");
+    as("other-mail", 1, "get /post/mail/a");
+    as("other-mail", 1, "key get mail/a");
+    assertThat(run(1, "tenant set mail bytes=1 --profile " + dir.resolve("mail/client.profile")))
+        .contains("Not permitted on /zookeeper/tenants");
+    run(0, "tenant remove mail" + admin);
+    as("mail", 1, "get /post/mail/a");
+    as("mail", 1, "key get mail/a");
+    as("admin", 0, "get /post/mail/a");
+  }
+
   private String cert(String line) {
     return run(0, "cert " + line + " --dir " + dir);
   }

@@ -41,6 +41,9 @@ final class CommandTable {
     add("get, set, create, ls, stat, shell", CONNECTS, REPORTS);
     add("key get, key put, key ls, key watch, key export", CONNECTS, REPORTS);
     add("member add, member remove, member replace, restore, recover", CONNECTS, DESTROYS);
+    add("tenant apply, tenant remove", CONNECTS, REPORTS, DESTROYS);
+    add("tenant list", CONNECTS, REPORTS);
+    add("tenant set, tenant export", CONNECTS);
     add("member rebalance, member drain", CONNECTS, DESTROYS);
     add("delete, copy, undo, key delete, key import", CONNECTS, REPORTS, DESTROYS);
   }

@@ -11,6 +11,7 @@ import conclave.harness.Etcdctl;
 import conclave.harness.FreePorts;
 import conclave.harness.Http;
 import conclave.testkit.TestServer;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,6 +81,11 @@ class EveryCommandTest {
           entry("cert renew", () -> asksForMembers("Renewed", "--all")),
           entry("cert rewrite", () -> asksForMembers("Wrote", "--all")),
           entry("cert authority", () -> asksForMembers("No change")),
+          entry("tenant apply", () -> says(0, "Made 2 changes.", tenantFile())),
+          entry("tenant list", () -> says(0, tenant())),
+          entry("tenant set", () -> says(0, "(was 1MiB)", tenant(), "bytes=2MiB")),
+          entry("tenant export", () -> says(0, tenant() + ":")),
+          entry("tenant remove", () -> says(0, "Made 2 changes.", tenant())),
           entry("copy", this::copy),
           entry("key get", () -> says(0, "value", key())),
           entry("key put", () -> says(0, "", "put", "value")),
@@ -180,6 +186,19 @@ class EveryCommandTest {
     String output = captured.out() + captured.err();
     assertThat(actual).as(name + ": " + output).isEqualTo(exitCode);
     return output;
+  }
+
+  private Path tenantFile() throws IOException {
+    String name = command.replace(' ', '-');
+    return Files.writeString(
+        dir.resolve("tenants.yaml"),
+        "tenants: {%s: {logins: ['ip:10.0.0.%s'], paths: [/%1$s], limits: {bytes: 1MiB}}}"
+            .formatted(name, Math.floorMod(name.hashCode(), 251)));
+  }
+
+  private String tenant() throws IOException {
+    run(0, "tenant apply", tenantFile());
+    return command.replace(' ', '-');
   }
 
   private void says(int exitCode, String expected, Object... arguments) {

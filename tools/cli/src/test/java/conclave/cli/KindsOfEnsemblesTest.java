@@ -15,6 +15,7 @@ import conclave.harness.FreePorts;
 import conclave.harness.Http;
 import conclave.harness.Jvm;
 import conclave.testkit.TestServer;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -116,6 +117,11 @@ class KindsOfEnsemblesTest {
           entry(
               "copy",
               () -> expect(Need.ZNODES, 0, "", znode(), "/copied", "--to", ensemble.address(1))),
+          entry("tenant apply", () -> expect(Need.ZNODES, 0, "Made 2 changes.", tenantFile())),
+          entry("tenant list", () -> expect(Need.ZNODES, 0, tenant())),
+          entry("tenant set", () -> expect(Need.ZNODES, 0, "(was 1MiB)", tenant(), "bytes=2MiB")),
+          entry("tenant export", () -> expect(Need.ZNODES, 0, tenant() + ":")),
+          entry("tenant remove", () -> expect(Need.ZNODES, 0, "Made 2 changes.", tenant())),
           entry("key get", () -> expect(Need.KEYS, 0, "value", key())),
           entry("key put", () -> expect(Need.KEYS, 0, "", "put", "value")),
           entry("key delete", () -> expect(Need.KEYS, 0, "", key())),
@@ -218,6 +224,19 @@ class KindsOfEnsemblesTest {
         assertThat(process.log()).contains(expected);
       }
     }
+  }
+
+  private Path tenantFile() throws IOException {
+    String name = command.replace(' ', '-');
+    return Files.writeString(
+        dir.resolve("tenants.yaml"),
+        "tenants: {%s: {logins: ['ip:10.0.0.%s'], paths: [/%1$s], limits: {bytes: 1MiB}}}"
+            .formatted(name, Math.floorMod(name.hashCode(), 251)));
+  }
+
+  private String tenant() throws IOException {
+    run("tenant apply", tenantFile());
+    return command.replace(' ', '-');
   }
 
   private String unique() {

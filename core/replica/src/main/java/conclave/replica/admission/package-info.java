@@ -45,9 +45,12 @@
  * keys. ZooKeeper's servers preserve keys that they don't know. Each member enforces the limits
  * separately. A limit for the whole ensemble would need messages between servers for each request.
  *
- * <p><b>An identity forms its own tenant only if it has a client quota.</b> Any client can invent a
- * {@code digest} identity. If each identity were a tenant, a client could escape its limit that
- * way.
+ * <p><b>An identity forms its own tenant only if a quota or a tenant names it.</b> Any client can
+ * invent a {@code digest} identity. If each identity were a tenant, a client could escape its limit
+ * that way.
+ *
+ * <p><b>A new session can be refused after its handshake,</b> because only a later login or its
+ * first path may show its tenant. It is ended then, before it has written anything.
  *
  * <p><b>The server keeps reading from a client whose requests wait</b> ({@code session.ReadAhead}).
  * Bytes extend the session when they arrive, and not when they are processed. If they stayed in the

@@ -258,7 +258,7 @@ public final class Settings {
   static final Setting<Long> MAX_TREE_BYTES =
       ALL.own("maxTreeBytes", share("heap × 0.6", "bytes"))
           .help(
-              "This limits all znodes and ACLs, [less etcd's keys](memory.md#a-full-tree). Beyond it, large subtrees get BADARGUMENTS.");
+              "This limits all znodes and ACLs, [less etcd's keys](memory.md#a-full-tree). Beyond it, large branches get BADARGUMENTS.");
   static final Setting<Integer> MAX_AUTH_INFO_BYTES =
       ALL.own("maxAuthInfoBytes", integer(64 * 1024, 1, "bytes"))
           .help("This limits the identities of a connection. Further ones get AUTHFAILED.");
@@ -344,7 +344,8 @@ public final class Settings {
       ALL.property("extendedTypesEnabled", flag(false)).help("Znodes may have a time to live.");
   static final Setting<Boolean> ENFORCE_QUOTA =
       ALL.property("enforceQuota", flag(false))
-          .help("Writes beyond a quota are refused, not only logged.");
+          .help(
+              "Hard quotas are enforced even if [older tools have set them](../operate/tenants.md#zookeepers-quotas).");
   static final Setting<Boolean> SKIP_ACL =
       ALL.property("skipACL", yesNo(false)).help("The server makes no access checks at all.");
   static final Setting<String> AUTH_PROVIDER_N =
