@@ -97,7 +97,7 @@ final class LargeBranches {
   private long charge(Znode node, @Nullable Znode below, long belowBytes, long thresholdBytes) {
     Set<Znode> heavy = heavyChildren.getOrDefault(node, Set.of());
     long lightBytes = node.subtreeBytes() - node.bytes();
-    long lightCount = node.childCount() - heavy.size();
+    int lightCount = node.childCount() - heavy.size();
     for (Znode child : heavy) {
       lightBytes -= child.subtreeBytes();
     }
