@@ -24,6 +24,19 @@ public record ClientQuota(
     this(operationsPerSecond, bytesPerSecond, sessions, watches, -1, -1);
   }
 
+  /** Returns a limit, or &minus;1 for none. */
+  public long limit(TenantLimit limit) {
+    return switch (limit) {
+      case OPERATIONS_PER_SECOND -> operationsPerSecond;
+      case BYTES_PER_SECOND -> bytesPerSecond;
+      case SESSIONS -> sessions;
+      case WATCHES -> watches;
+      case SESSIONS_PER_SECOND -> sessionsPerSecond;
+      case EPHEMERALS -> ephemerals;
+      case BYTES, ENTRIES -> -1;
+    };
+  }
+
   /** Whether anything is limited by the second. */
   public boolean hasRates() {
     return operationsPerSecond > 0 || bytesPerSecond > 0 || sessionsPerSecond > 0;

@@ -56,8 +56,7 @@ record KeySpaceRule(
     if (!isBesideFullTree(next)) {
       return Verdict.ALARM;
     }
-    notices.limitExceeded(
-        0, "bytes of etcd's keys beside a full tree (maxTreeBytes)", next.sizeBytes(), quotaBytes);
+    notices.keysRefused(next.sizeBytes(), quotaBytes);
     return Verdict.REFUSED;
   }
 

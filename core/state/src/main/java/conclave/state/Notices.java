@@ -28,6 +28,11 @@ public interface Notices {
     limitExceeded(sessionId, what, wouldBe, limit);
   }
 
+  /** A change of keys was refused, because the tree is full and the keys are a large branch. */
+  default void keysRefused(long wouldBe, long limit) {
+    limitExceeded(0, "bytes of etcd's keys beside a full tree (maxTreeBytes)", wouldBe, limit);
+  }
+
   /** A write of znodes or keys was refused because of a tenant's limit on bytes or entries. */
   default void tenantRefused(String tenant, TenantLimit what, long wouldBe, long limit) {}
 

@@ -216,7 +216,7 @@ final class Quotas {
   /** All quotas, summed by the first segment of their paths. */
   SortedMap<String, QuotaUse> byNamespace() {
     SortedMap<String, QuotaUse> all = new TreeMap<>();
-    byPath()
+    at(paths())
         .forEach((path, use) -> {
           int end = path.indexOf('/', 1);
           all.merge(path.substring(1, end < 0 ? path.length() : end), use, QuotaUse::plus);
@@ -224,11 +224,16 @@ final class Quotas {
     return all;
   }
 
-  SortedMap<String, QuotaUse> byPath() {
+  List<String> paths() {
+    return limited.values().stream().map(Quota::prefix).toList();
+  }
+
+  SortedMap<String, QuotaUse> at(List<String> paths) {
     SortedMap<String, QuotaUse> all = new TreeMap<>();
-    for (Quota quota : limited.values()) {
-      Znode statsNode = tree.find(path(quota.prefix, STATS));
-      if (statsNode != null) {
+    for (String prefix : paths) {
+      Quota quota = limited.get(prefix);
+      Znode statsNode = tree.find(path(prefix, STATS));
+      if (quota != null && statsNode != null) {
         QuotaText limits = quota.limits;
         QuotaText stats = QuotaText.parse(Content.data(statsNode.content));
         boolean hasUnmarked =

@@ -368,8 +368,13 @@ public final class StateMachine {
     return quotas.byNamespace();
   }
 
-  public SortedMap<String, QuotaUse> quotasByPath() {
-    return quotas.byPath();
+  public List<String> quotaPaths() {
+    return quotas.paths();
+  }
+
+  /** Returns the limits and use of those of these paths that have a quota. */
+  public SortedMap<String, QuotaUse> quotasAt(List<String> paths) {
+    return quotas.at(paths);
   }
 
   /** Returns the limits for clients; another object after each change. Any thread. */

@@ -247,7 +247,7 @@ class QuotaTest {
     assertThat(inFlight.stream().map(txn -> lax.apply(txn).error()))
         .containsOnly(OK, QUOTA_EXCEEDED);
     assertThat(lax.stat("/a").numChildren()).isEqualTo(2);
-    assertThat(lax.state.quotasByPath().get("/a").isIgnored()).isFalse();
+    assertThat(lax.state.quotasAt(List.of("/a")).get("/a").isIgnored()).isFalse();
   }
 
   @Test
@@ -267,7 +267,7 @@ class QuotaTest {
 
     assertThat(lax.error(Harness.creation("/a/x", 0))).isEqualTo(OK);
     assertThat(notices).containsExactly("/a count false 2 > 1", "/a bytes false 1 > 0");
-    assertThat(lax.state.quotasByPath().get("/a").isIgnored()).isTrue();
+    assertThat(lax.state.quotasAt(List.of("/a")).get("/a").isIgnored()).isTrue();
   }
 
   @Test

@@ -62,6 +62,8 @@ class MonitoringFilesTest {
             .get("/metrics")
             .body()
             .lines()
+            // A metric with labels may have no sample yet.
+            .map(line -> line.replaceFirst("^# TYPE ", ""))
             .filter(line -> !line.startsWith("#"))
             .forEach(line -> existing.add(line.split("[{ ]", 2)[0]));
       }

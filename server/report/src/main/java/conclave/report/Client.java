@@ -1,5 +1,6 @@
 package conclave.report;
 
+import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Client(String address, String user, String tenant, @Nullable String session) {
   private static final Pattern PORT = Pattern.compile("^(\\[.*]|[^:]*):\\d+$");
+
+  /** Other clients count under an address, a login, a path or "super". */
+  private static final Pattern DEFINED_TENANT = Pattern.compile("(?!super$)(?=.*[A-Za-z])[\\w.-]+");
 
   /** Stands for clients that are unknown, or too small for rows of their own. */
   public static final Client OTHER = new Client("other", "", "", null);
@@ -30,8 +34,20 @@ public record Client(String address, String user, String tenant, @Nullable Strin
         null);
   }
 
-  /** Returns the address and the user. */
+  /** Returns the address, the user, and the tenant if one is defined for the client. */
   public String name() {
-    return user.isEmpty() ? address : address + " (" + user + ")";
+    return address + details();
+  }
+
+  /** Returns what follows the address in {@link #name}. */
+  public String details() {
+    StringJoiner details = new StringJoiner(", ", " (", ")").setEmptyValue("");
+    if (!user.isEmpty()) {
+      details.add(user);
+    }
+    if (DEFINED_TENANT.matcher(tenant).matches()) {
+      details.add("tenant " + tenant);
+    }
+    return details.toString();
   }
 }

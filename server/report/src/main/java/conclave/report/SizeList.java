@@ -19,6 +19,7 @@ public record SizeList(boolean serving, long historyBytes, List<Size> sizes) {
    * @param bytes approximate memory
    * @param historyBytes an estimate; only for keys, in the answer to {@code sizes}
    * @param changes since up to three earlier times, the latest first; only in {@link Lists}
+   * @param tenant the one that has all of it; only in the answer to {@code sizes}
    */
   public record Size(
       Api api,
@@ -26,7 +27,8 @@ public record SizeList(boolean serving, long historyBytes, List<Size> sizes) {
       long count,
       long bytes,
       @OmitNull @Nullable Long historyBytes,
-      @OmitNull @Nullable List<Change> changes) {
+      @OmitNull @Nullable List<Change> changes,
+      @OmitNull @Nullable String tenant) {
     public long historyBytesOrZero() {
       return historyBytes == null ? 0 : historyBytes;
     }

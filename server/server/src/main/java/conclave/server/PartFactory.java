@@ -71,7 +71,7 @@ final class PartFactory {
         new ServerMetrics(
             config.metrics().provider() == ServerConfig.MetricsProvider.PROMETHEUS,
             new ActivityInbox(config.metrics().slowRequestMs()));
-    this.notices = new LoggedNotices(clock::nanos, metrics.newRecorder());
+    this.notices = new LoggedNotices(clock::nanos, metrics);
     int members = config.ensemble().isDistributed() ? config.ensemble().servers().size() : 0;
     this.descriptors =
         DescriptorBudget.ofProcess(

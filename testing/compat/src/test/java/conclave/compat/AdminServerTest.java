@@ -76,6 +76,7 @@ final class AdminServerTest extends OneServer {
             "clients",
             "diagnostics",
             "events",
+            "limits",
             "shed_connections",
             "sizes",
             "tenants")) {

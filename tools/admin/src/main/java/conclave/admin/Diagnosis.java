@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Derives a verdict from a report. The alert rules for Prometheus use the same thresholds. */
@@ -71,6 +72,12 @@ final class Diagnosis {
     checkAlarm();
     checkCounters(Code.COUNTER_OVERFLOW, Level.CRITICAL);
     checkCounters(Code.HIGH_COUNTER, Level.WARNING);
+    checkShared(Code.TREE_REFUSES, Level.CRITICAL, Kind.REFUSAL);
+    checkShared(Code.WRITES_REFUSED, Level.WARNING, Kind.REFUSAL);
+    checkShared(Code.FILLING, Level.WARNING, Kind.FORECAST);
+    checkShared(Code.SIZE_NEAR_LIMIT, Level.WARNING, Kind.LIMIT);
+    checkShared(Code.IGNORED_QUOTAS, Level.OK, Kind.QUOTA);
+    checkShared(Code.HIDDEN_NAMES, Level.OK, Kind.UNCHECKED);
     checkClientCertificates();
     for (QueriedServer server : report.servers()) {
       checkService(server);
@@ -82,10 +89,7 @@ final class Diagnosis {
       checkLimits(server);
       checkHistory(server);
       checkCertificate(server);
-      server
-          .state()
-          .texts(Code.OPEN_PORT)
-          .forEach(port -> add(Level.WARNING, Kind.SECURITY, server, port));
+      warnOf(server, Code.OPEN_PORT, Kind.SECURITY);
     }
     noteUnchecked(
         "mntr isn't in 4lw.commands.whitelist, and no AdminServer gives its metrics, so disks, memory and certificates",
@@ -214,10 +218,7 @@ final class Diagnosis {
     if (server.state().has(Code.CONFLICT)) {
       add(Level.CRITICAL, Kind.DIVERGENCE, server, "is in conflict with another server");
     }
-    server
-        .state()
-        .texts(Code.WARNING)
-        .forEach(each -> add(Level.WARNING, Kind.DIVERGENCE, server, each));
+    warnOf(server, Code.WARNING, Kind.DIVERGENCE);
     if (server.figure(Figure.DIGEST_MISMATCHES_COUNT) > 0) {
       add(
           Level.CRITICAL,
@@ -265,7 +266,26 @@ final class Diagnosis {
         text + "; its disk lasts about " + time);
   }
 
+  /** The members' figures about the same data differ slightly, so one member's texts count. */
+  private void checkShared(Code code, Level level, Kind kind) {
+    Stream.concat(Stream.ofNullable(report.leader()), report.servers().stream())
+        .map(each -> each.state().texts(code))
+        .filter(texts -> !texts.isEmpty())
+        .limit(1)
+        .flatMap(List::stream)
+        .forEach(text -> add(level, kind, null, text));
+  }
+
+  private void warnOf(QueriedServer server, Code code, Kind kind) {
+    server.state().texts(code).forEach(text -> add(Level.WARNING, kind, server, text));
+  }
+
   private void checkLimits(QueriedServer server) {
+    warnOf(server, Code.CLIENTS_REFUSED, Kind.REFUSAL);
+    warnOf(server, Code.CLIENTS_NEAR_LIMIT, Kind.LIMIT);
+    if (!server.hasMetrics()) {
+      warnOf(server, Code.MEMORY_NEAR_LIMIT, Kind.MEMORY);
+    }
     for (Limit limit : LIMITS) {
       long max = server.figure(limit.max());
       double percent = max > 0 ? 100.0 * server.figure(limit.used()) / max : 0;
@@ -310,10 +330,7 @@ final class Diagnosis {
   }
 
   private void checkCertificate(QueriedServer server) {
-    server
-        .state()
-        .texts(Code.OUTDATED_TLS_FILES)
-        .forEach(text -> add(Level.WARNING, Kind.CERTIFICATE, server, text));
+    warnOf(server, Code.OUTDATED_TLS_FILES, Kind.CERTIFICATE);
     long seconds = server.figure(Figure.DUE_CERTIFICATE_EXPIRY_TIMESTAMP_SECONDS);
     if (seconds > 0 && seconds < now.plus(MIN_CERTIFICATE_LIFE).getEpochSecond()) {
       Instant expiry = Instant.ofEpochSecond(seconds);

@@ -10,6 +10,7 @@ import conclave.protocol.EnsembleMember;
 import conclave.protocol.HostPort;
 import conclave.protocol.MembershipText;
 import conclave.protocol.status.Figure;
+import conclave.protocol.status.Problem;
 import java.net.URI;
 import java.util.Collections;
 import java.util.HashMap;
@@ -42,7 +43,7 @@ public final class EnsembleSurvey {
 
   private final StateQuery query;
   private final AdminServers adminServers;
-  private final boolean probesRarely;
+  private final boolean isPermanent;
 
   /** The ids of the last round, which a member keeps while it is down. */
   private Map<HostPort, Long> ids = Map.of();
@@ -65,8 +66,8 @@ public final class EnsembleSurvey {
     return new EnsembleSurvey(query, adminServers, true);
   }
 
-  private EnsembleSurvey(StateQuery query, AdminServers adminServers, boolean probesRarely) {
-    this.probesRarely = probesRarely;
+  private EnsembleSurvey(StateQuery query, AdminServers adminServers, boolean isPermanent) {
+    this.isPermanent = isPermanent;
     this.query = query;
     this.adminServers = adminServers;
   }
@@ -98,7 +99,7 @@ public final class EnsembleSurvey {
       servers = Queries.askAll(servers, query::checkDisk);
       probedSummaries = summaries(servers);
     }
-    List<QueriedServer> known = withMetrics(servers);
+    List<QueriedServer> known = withNames(withMetrics(servers));
     List<QueriedServer> all =
         Stream.concat(
                 known.stream(), absent(target, EnsembleReport.of(known, listed.size(), probe)))
@@ -120,7 +121,7 @@ public final class EnsembleSurvey {
 
   /** A server that requires a login warns of each probe, so only a change repeats that one. */
   private boolean needsProbe(List<QueriedServer> servers) {
-    return !probesRarely
+    return !isPermanent
         || !probe.commits()
         || !summaries(servers).equals(probedSummaries)
         || !probe.needsLogin() && ++rounds % ROUNDS_PER_RARE_PROBE == 0;
@@ -203,6 +204,24 @@ public final class EnsembleSurvey {
                 ? server
                 : query.withMetrics(
                     server, adminServers.of(server.at(), adminServerOf(server, servers))));
+  }
+
+  /** A permanent survey has many readers, which must not see names by its login. */
+  private List<QueriedServer> withNames(List<QueriedServer> servers) {
+    if (isPermanent || servers.stream().noneMatch(EnsembleSurvey::hidesNames)) {
+      return servers;
+    }
+    return Queries.askAll(
+        servers,
+        server -> {
+          HttpEndpoint lists =
+              hidesNames(server) ? adminServers.of(server.at(), query.lists(server)) : null;
+          return lists == null ? server : query.withNames(server, lists);
+        });
+  }
+
+  private static boolean hidesNames(QueriedServer server) {
+    return server.state().has(Problem.Code.HIDDEN_NAMES);
   }
 
   /** ZooKeeper names no port. The usual one fits only one server of a host. */

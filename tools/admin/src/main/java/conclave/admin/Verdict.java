@@ -34,7 +34,11 @@ public record Verdict(@Nullable Long mayFail, List<Finding> findings) {
     CERTIFICATE,
     SECURITY,
     UNCHECKED,
-    SEQUENCE
+    SEQUENCE,
+    FORECAST,
+    LIMIT,
+    REFUSAL,
+    QUOTA
   }
 
   /**

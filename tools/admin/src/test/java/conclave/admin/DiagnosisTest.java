@@ -54,6 +54,24 @@ class DiagnosisTest {
   }
 
   @Test
+  void sharedLimitsAreReportedOnceAndLimitsOfClientsForEachMember() {
+    String id = "Ensemble id: none\n";
+    Verdict verdict =
+        of(
+            reporting("follower", 1, id + "Size near limit: 81\nFilling: soon\nClients refused: a"),
+            reporting("leader", 1, id + "Size near limit: 82\nTree refuses: /q"));
+
+    assertThat(verdict.findings())
+        .contains(
+            new Verdict.Finding(Level.CRITICAL, Kind.REFUSAL, null, "/q"),
+            new Verdict.Finding(Level.WARNING, Kind.FORECAST, null, "soon"),
+            new Verdict.Finding(Level.WARNING, Kind.REFUSAL, "follower:1", "a"))
+        .filteredOn(each -> each.kind() == Kind.LIMIT)
+        .extracting(Verdict.Finding::text)
+        .containsExactly("82");
+  }
+
+  @Test
   void twoLeadersAreAFinding() {
     assertThat(of(server("leader", 1), server("leader", 1), server("follower", 1)).text())
         .contains("Verdict: warning", "several servers lead");

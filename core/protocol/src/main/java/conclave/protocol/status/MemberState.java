@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,6 +111,16 @@ public record MemberState(
   public MemberState with(Map<Figure, Number> more) {
     Map<Figure, Number> all = new HashMap<>(more);
     all.putAll(figures);
+    return with(Map.copyOf(all), problems);
+  }
+
+  /** Returns a copy with other problems about limits. */
+  public MemberState withLimits(List<Problem> limits) {
+    Stream<Problem> others = problems.stream().filter(each -> !each.code().isAboutLimits());
+    return with(figures, Stream.concat(others, limits.stream()).toList());
+  }
+
+  private MemberState with(Map<Figure, Number> newFigures, List<Problem> newProblems) {
     return new MemberState(
         serverId,
         ensembleId,
@@ -120,10 +131,10 @@ public record MemberState(
         leaderId,
         members,
         ports,
-        Map.copyOf(all),
+        newFigures,
         protections,
         enforcement,
-        problems,
+        newProblems,
         configFile);
   }
 }

@@ -38,12 +38,35 @@ public record Problem(Code code, String text) {
     /** It refuses new sessions at an administrator's request. */
     DRAINED("Drained"),
     /** Its work is often late. */
-    SHORT_OF_CPU("Short of CPU");
+    SHORT_OF_CPU("Short of CPU"),
+    /** The full tree has refused a branch in the last minute. Only a leader reports that. */
+    TREE_REFUSES("Tree refuses"),
+    /** Likewise for a tenant's or a quota's limit on size. */
+    WRITES_REFUSED("Writes refused"),
+    /** A tenant's limits have refused this member's clients in the last minute. */
+    CLIENTS_REFUSED("Clients refused"),
+    /** The tree, the keys or a tenant will soon be full. */
+    FILLING("Filling"),
+    /** The tree or the keys use 80 % of their limit. The figures say that only with mntr. */
+    MEMORY_NEAR_LIMIT("Memory near limit"),
+    /** A tenant or a quota uses 80 % of a limit on size. */
+    SIZE_NEAR_LIMIT("Size near limit"),
+    /** A tenant's clients use 80 % of a limit on this member. */
+    CLIENTS_NEAR_LIMIT("Clients near limit"),
+    /** Hard limits of quotas aren't enforced. */
+    IGNORED_QUOTAS("Ignored quotas"),
+    /** The problems about limits lack names that only some readers may see. */
+    HIDDEN_NAMES("Hidden names");
 
     final String label;
 
     Code(String label) {
       this.label = label;
+    }
+
+    /** Whether the command {@code limits} reports it, too. */
+    public boolean isAboutLimits() {
+      return compareTo(TREE_REFUSES) >= 0 && compareTo(HIDDEN_NAMES) <= 0;
     }
   }
 }

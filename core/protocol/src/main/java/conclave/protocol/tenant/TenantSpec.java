@@ -89,7 +89,7 @@ public record TenantSpec(
 
   /** Returns the first reason why this isn't a valid tenant. */
   public Optional<String> problem() {
-    if (!NAME.matcher(name).matches() || RESERVED.contains(name)) {
+    if (!isName(name)) {
       return Optional.of(
           "a name has up to 63 letters, digits, dots, hyphens and underscores, and isn't default, other or super");
     }
@@ -110,6 +110,11 @@ public record TenantSpec(
   /** A client must still be able to make the request that corrects its limit. */
   private static long least(TenantLimit limit) {
     return TenantLimit.OF_CLIENTS.contains(limit) ? 1 : 0;
+  }
+
+  /** Whether a tenant may have this name. No address, login or path of a client is one. */
+  public static boolean isName(String text) {
+    return NAME.matcher(text).matches() && !RESERVED.contains(text);
   }
 
   public static boolean isLogin(String text) {

@@ -153,9 +153,9 @@ public final class Admission {
       long recent = (long) tenant.newSessions().get(period) * eventLoops;
       long ofTenant = Math.max(recent, usage(tenant).sessions());
       if (MemoryLimit.refuses(most, sessions + 1, ofTenant + 1)) {
-        return "too many sessions, and client %s has many of them (%s)"
+        return "too many sessions, and %s has many of them (%s)"
             .formatted(
-                tenant.name(),
+                tenant.describe(),
                 most == limits.maxSessions() ? "maxSessions=" + most : memory.setting());
       }
     }

@@ -1,6 +1,7 @@
 package conclave.replica.admission;
 
 import conclave.protocol.tenant.TenantLimit;
+import conclave.protocol.tenant.TenantSpec;
 import conclave.state.ClientQuota;
 import conclave.state.WatchCount;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -105,8 +106,18 @@ public final class Tenant {
   /** Counts a refusal by a limit of the quota, and returns its text for the log. */
   public String refuse(TenantLimit limit, String what, long most) {
     add(REFUSALS, 1);
-    return "too many %s of client %s (client quota: %s=%s)"
-        .formatted(what, name, limit.key(), most);
+    return "too many %s of %s (%s: %s=%s)"
+        .formatted(
+            what,
+            describe(),
+            TenantSpec.isName(name) ? "its limit" : "client quota",
+            limit.key(),
+            most);
+  }
+
+  /** Returns its name in a message. */
+  String describe() {
+    return (TenantSpec.isName(name) ? "tenant " : "client ") + name;
   }
 
   /** By periods of {@code maxSessionTimeout}. Event loop only. */

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,17 +29,21 @@ public final class ActivityThread implements AutoCloseable {
   private final ActivityLog log;
   private final BiFunction<Api, SizeQuery, List<Size>> sizes;
   private final Function<Map<Api, List<Size>>, Map<Flow, Flow.Amount>> census;
+  private final LongSupplier checkLimits;
   private final Thread thread = new Thread(this::run, "conclave-activity");
   private volatile boolean isClosed;
 
   /**
    * @param sizes returns the sizes of all znodes or keys; none while this member has no data
    * @param census returns the table's rows for the data with these sizes
+   * @param checkLimits returns the nanoseconds until its next call
    */
   public ActivityThread(
       ActivityLog log,
       BiFunction<Api, SizeQuery, List<Size>> sizes,
-      Function<Map<Api, List<Size>>, Map<Flow, Flow.Amount>> census) {
+      Function<Map<Api, List<Size>>, Map<Flow, Flow.Amount>> census,
+      LongSupplier checkLimits) {
+    this.checkLimits = checkLimits;
     this.census = census;
     this.log = log;
     this.sizes = sizes;
@@ -51,8 +56,13 @@ public final class ActivityThread implements AutoCloseable {
 
   private void run() {
     long surveyNanos = System.nanoTime();
+    long limitsNanos = surveyNanos;
     try {
       while (!isClosed) {
+        if (System.nanoTime() - limitsNanos >= 0) {
+          log.tick(TimeUnit.DAYS.toNanos(1));
+          limitsNanos = System.nanoTime() + checkLimits.getAsLong();
+        }
         if (System.nanoTime() - surveyNanos >= 0) {
           log.tick(TimeUnit.DAYS.toNanos(1));
           surveyNanos = survey();

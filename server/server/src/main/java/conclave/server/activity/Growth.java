@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Compares the largest subtrees or prefixes with earlier surveys of them. Not thread-safe. */
 public final class Growth {
-  static final SizeQuery SURVEY = new SizeQuery(8, 100, false);
+  public static final SizeQuery SURVEY = new SizeQuery(8, 100, false);
 
   private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final long MAX_GAP_NANOS = 90 * MINUTE_NANOS;
@@ -47,7 +47,7 @@ public final class Growth {
   /** The oldest comes first. The older they are, the further they are apart. */
   private final List<Survey> surveys = new ArrayList<>();
 
-  void add(List<Size> sizes, long nowNanos) {
+  public void add(List<Size> sizes, long nowNanos) {
     Map<String, Size> before = surveys.isEmpty() ? Map.of() : last().sizes();
     Map<String, Size> byPath = new LinkedHashMap<>();
     for (Size size : sizes) {
@@ -75,7 +75,7 @@ public final class Growth {
     return surveys.get(surveys.size() - 1);
   }
 
-  List<Trend> trends(long atNanos) {
+  public List<Trend> trends(long atNanos) {
     if (surveys.isEmpty()) {
       return List.of();
     }

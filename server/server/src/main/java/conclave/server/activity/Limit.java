@@ -6,7 +6,8 @@ package conclave.server.activity;
  * @param most 0 or less for no limit
  */
 public record Limit(String setting, long most) {
-  private static final double NEAR = 0.8;
+  /** The share of a limit from which it is near. */
+  public static final double NEAR = 0.8;
 
   public boolean isNear(long used) {
     return most > 0 && used >= NEAR * most;

@@ -1,6 +1,8 @@
 package conclave.server.activity;
 
+import conclave.protocol.tenant.TenantSpec;
 import conclave.report.Api;
+import java.util.StringJoiner;
 
 /**
  * The client that has sent a request.
@@ -44,6 +46,13 @@ public record Origin(Api api, String address, String user, String tenant, long s
 
   /** Returns the client as a log line names it. */
   public String describe() {
-    return address + (user.isEmpty() ? "" : " (user " + Names.printable(user) + ")");
+    StringJoiner details = new StringJoiner(", ", " (", ")").setEmptyValue("");
+    if (!user.isEmpty()) {
+      details.add("user " + Names.printable(user));
+    }
+    if (TenantSpec.isName(tenant)) {
+      details.add("tenant " + tenant);
+    }
+    return address + details;
   }
 }

@@ -25,6 +25,9 @@ public enum Listed {
   private static final int LINE_BYTES = 40;
   private static final int QUOTA_BYTES = 800;
 
+  /** The three lines of a limit, each as text and as bytes. */
+  private static final int LIMIT_BYTES = 400;
+
   public long memoryBytes(ServerView view) {
     long connections = view.admission().connections();
     return switch (this) {
@@ -38,6 +41,7 @@ public enum Listed {
       case TENANTS -> TENANT_BYTES * (connections + view.tenantCount());
       case METRICS ->
           (long) QUOTA_BYTES * view.quotaCount()
+              + (long) LIMIT_BYTES * view.limits().uses().size()
               + Arrays.stream(NamespaceMetric.values())
                   .flatMap(view.metrics()::namespaces)
                   .mapToLong(name -> (long) NAMESPACE_COPIES * (LINE_BYTES + name.length()))

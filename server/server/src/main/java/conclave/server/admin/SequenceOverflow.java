@@ -3,7 +3,6 @@ package conclave.server.admin;
 import conclave.protocol.SequenceCounter;
 import conclave.protocol.status.Problem;
 import conclave.server.activity.Names;
-import conclave.server.config.Protection;
 import conclave.state.HighCounter;
 import java.time.Duration;
 import java.util.HashSet;
@@ -45,12 +44,10 @@ public final class SequenceOverflow {
     return view.highCounters().stream().mapToLong(HighCounter::value).max().orElse(0);
   }
 
-  /** A member's report needs no login, so it has only those paths that any client can find. */
-  static List<Problem> problems(ServerView view) {
-    boolean isOpen =
-        view.config().security().protection().equals(Protection.NONE)
-            && view.config().security().enforcedAuthSchemes().isEmpty()
-            && view.secureClientPort() < 0;
+  /**
+   * @param isOpen whether the texts may have the paths that any client can find
+   */
+  static List<Problem> problems(ServerView view, boolean isOpen) {
     return view.highCounters().stream()
         .map(each ->
             new Problem(

@@ -12,6 +12,7 @@ public interface ServerMetric extends Metric {
     REQUESTS("Requests"),
     NAMESPACES("Namespaces"),
     TENANTS("Clients by address"),
+    LIMITS("Limits of tenants and quotas"),
     LOG("Log and snapshots"),
     ENSEMBLE("Ensemble"),
     /** The metric exists only for the sake of ZooKeeper's dashboards. */

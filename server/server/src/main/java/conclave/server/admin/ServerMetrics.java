@@ -1,6 +1,7 @@
 package conclave.server.admin;
 
 import conclave.server.activity.ActivityInbox;
+import conclave.server.capacity.RefusalInbox;
 import conclave.server.config.ServerConfig;
 import java.util.List;
 import java.util.SortedMap;
@@ -17,6 +18,7 @@ public final class ServerMetrics {
   private final ReplicationMetrics replication = new ReplicationMetrics();
   private final boolean allPercentiles;
   private final ActivityInbox activity;
+  private final RefusalInbox refusals = new RefusalInbox();
   private final RecentLatencies recentLatencies = new RecentLatencies(this);
 
   public ServerMetrics() {
@@ -49,6 +51,10 @@ public final class ServerMetrics {
 
   public ActivityInbox activity() {
     return activity;
+  }
+
+  public RefusalInbox refusals() {
+    return refusals;
   }
 
   RecentLatencies recentLatencies() {

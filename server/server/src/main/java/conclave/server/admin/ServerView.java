@@ -8,6 +8,7 @@ import conclave.replica.admission.TenantUsage;
 import conclave.replica.identity.Conflict;
 import conclave.replica.members.Wait;
 import conclave.report.PortFinding;
+import conclave.server.capacity.LimitReport;
 import conclave.server.config.ServerConfig;
 import conclave.state.HighCounter;
 import conclave.state.PathsBySession;
@@ -298,6 +299,9 @@ public interface ServerView {
 
   /** The number of paths that have a quota. */
   int quotaCount();
+
+  /** The limits of the tree, the keys, tenants and quotas, as of a few seconds ago at most. */
+  LimitReport limits();
 
   /** The number of tenants that are defined. */
   int tenantCount();

@@ -1,5 +1,6 @@
 package conclave.server.admin;
 
+import conclave.protocol.tenant.TenantSpec;
 import conclave.replica.admission.TenantUsage;
 import conclave.server.activity.ActivityInbox;
 import conclave.server.activity.Event;
@@ -60,25 +61,23 @@ public final class SlowedTenants {
     logged = name;
     periodsSinceLogged = 0;
     long total = recent.values().stream().mapToLong(TenantUsage::cost).sum();
+    boolean isDefined = TenantSpec.isName(name);
+    String subject = (isDefined ? "Tenant " : "Client ") + Names.ofTenant(name);
+    String limit = isDefined ? "its limit" : "its client quota";
     String cause =
-        use.quotaMs() > use.waitedMs()
-            ? "by its client quota"
-            : "so that other clients get their turns";
+        use.quotaMs() > use.waitedMs() ? "by " + limit : "so that other clients get their turns";
     activity.happened(
-        Event.at(
-            Event.Kind.LIMIT,
-            System.nanoTime(),
-            1,
-            "Client " + Names.ofTenant(name) + " is slowed " + cause));
+        Event.at(Event.Kind.LIMIT, System.nanoTime(), 1, subject + " is slowed " + cause));
     LOG.info(
-        "Client {} is slowed: it caused {} % of the load of the last {} s, and its requests waited"
-            + " {} ms for their turn and {} ms because of its client quota. Operations: {}, received bytes:"
+        "{} is slowed: it caused {} % of the load of the last {} s, and its requests waited"
+            + " {} ms for their turn and {} ms because of {}. Operations: {}, received bytes:"
             + " {}, sent bytes: {}.",
-        name,
+        subject,
         100 * use.cost() / Math.max(1, total),
         PERIOD.toSeconds(),
         use.waitedMs(),
         use.quotaMs(),
+        limit,
         use.operations(),
         use.receivedBytes(),
         use.sentBytes());

@@ -11,6 +11,9 @@ import conclave.protocol.status.Role;
 import conclave.replica.LogPosition;
 import conclave.replica.identity.Conflict;
 import conclave.replica.members.Wait;
+import conclave.server.capacity.Disclosure;
+import conclave.server.capacity.LimitProblems;
+import conclave.server.capacity.LimitReport;
 import conclave.server.config.Protection;
 import conclave.state.Lineage;
 import java.util.ArrayList;
@@ -112,7 +115,14 @@ final class StateReporter {
     }
     view.warnings().forEach(each -> add(Code.WARNING, each));
     view.openPorts().forEach(each -> add(Code.OPEN_PORT, each));
-    problems.addAll(SequenceOverflow.problems(view));
+    // A report needs no login, so it has only those names that any client can find.
+    boolean isOpen =
+        view.config().security().protection().equals(Protection.NONE)
+            && view.config().security().enforcedAuthSchemes().isEmpty()
+            && view.secureClientPort() < 0;
+    problems.addAll(SequenceOverflow.problems(view, isOpen));
+    LimitReport limits = view.limits();
+    problems.addAll(LimitProblems.of(limits, isOpen ? limits.withoutLogin() : Disclosure.NOTHING));
   }
 
   private void add(Code code, String text) {

@@ -13,6 +13,7 @@ import conclave.report.Api;
 import conclave.report.Authors;
 import conclave.report.Certificates;
 import conclave.report.Client;
+import conclave.report.LimitWarnings;
 import conclave.report.Lists;
 import conclave.report.Outcome;
 import conclave.report.PortFinding;
@@ -28,17 +29,20 @@ import conclave.server.activity.Span;
 import conclave.server.admin.DaemonThreads;
 import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.ServerView;
+import conclave.server.capacity.LimitProblems;
 import conclave.server.loop.DataSizes;
 import conclave.state.StateMachine;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commands behind {@code conclave top}, {@code du}, {@code report} and {@code status}. They
@@ -49,7 +53,7 @@ public final class ActivityPages implements AutoCloseable {
   private static final String SECURITY = "security";
 
   static final Set<String> NAMES =
-      Set.of("activity", "authors", "certificates", "diagnostics", "events", "sizes");
+      Set.of("activity", "authors", "certificates", "diagnostics", "events", "limits", "sizes");
 
   private static final int MAX_SIZES = 10_000;
   private static final int MAX_DEPTH = 100;
@@ -139,6 +143,11 @@ public final class ActivityPages implements AutoCloseable {
                   .filter(each -> each.kind().isAboutMember())
                   .map(report::of)
                   .toList());
+      case "limits" ->
+          new LimitWarnings(
+              LimitProblems.of(view.limits(), viewer.disclosure()).stream()
+                  .map(each -> new LimitWarnings.Warning(each.code().name(), each.text()))
+                  .toList());
       case "sizes" -> sizes(request.parameters(), viewer);
       case "authors" -> authors(request, report);
       case "certificates" ->
@@ -216,7 +225,7 @@ public final class ActivityPages implements AutoCloseable {
     List<SizeList.Size> found =
         prefix == null
             ? sizes.ofZnodes(path, query, viewer::mayList).stream()
-                .map(size -> ActivityReport.of(Api.ZNODES, size, null, null))
+                .map(size -> row(Api.ZNODES, size, null))
                 .toList()
             : sizesOfKeys(KeyEscapes.parse(prefix), query, parameters.containsKey("history"));
     return new SizeList(
@@ -231,10 +240,19 @@ public final class ActivityPages implements AutoCloseable {
     Map<String, Long> history = HistorySizes.below(keyspace, prefix, query.depth());
     List<Size> found = sizes.ofKeys(prefix, query);
     return (ranksHistory ? HistorySizes.including(found, history, keyspace, query.limit()) : found)
-        .stream()
-            .map(size ->
-                ActivityReport.of(Api.KEYS, size, history.getOrDefault(size.path(), 0L), null))
-            .toList();
+        .stream().map(size -> row(Api.KEYS, size, history.getOrDefault(size.path(), 0L))).toList();
+  }
+
+  private SizeList.Size row(Api api, Size size, @Nullable Long historyBytes) {
+    String tenant =
+        api == Api.KEYS
+            ? access.tree().clientQuotas().tenantOfKey(KeyEscapes.parse(size.path()))
+            : access
+                .tree()
+                .look(state -> Optional.ofNullable(state.tenantOf(size.path())))
+                .orElse(null);
+    return new SizeList.Size(
+        api, size.path(), size.count(), size.bytes(), historyBytes, null, tenant);
   }
 
   private Authors authors(RequestHead request, ActivityReport report) throws BadRequest {

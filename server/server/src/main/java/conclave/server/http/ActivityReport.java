@@ -133,13 +133,13 @@ record ActivityReport(Viewer viewer, long nowNanos, long nowMs) {
     return trends.stream()
         .filter(each ->
             viewer.sees(api) && viewer.shown(api, each.size().path()).equals(each.size().path()))
-        .map(each ->
-            of(api, each.size(), null, each.changes().stream().map(ActivityReport::of).toList()));
+        .map(each -> of(api, each));
   }
 
-  static SizeList.Size of(
-      Api api, Size size, @Nullable Long historyBytes, @Nullable List<SizeList.Change> changes) {
-    return new SizeList.Size(api, size.path(), size.count(), size.bytes(), historyBytes, changes);
+  private static SizeList.Size of(Api api, Growth.Trend trend) {
+    Size size = trend.size();
+    List<SizeList.Change> changes = trend.changes().stream().map(ActivityReport::of).toList();
+    return new SizeList.Size(api, size.path(), size.count(), size.bytes(), null, changes, null);
   }
 
   private static SizeList.Change of(Growth.Change change) {

@@ -10,6 +10,7 @@ import conclave.report.Api;
 import conclave.server.admin.AuditLog;
 import conclave.server.auth.CertificateVerdict.Admitted;
 import conclave.server.auth.Identities;
+import conclave.server.capacity.Disclosure;
 import conclave.server.config.Protection;
 import conclave.server.loop.SharedTree;
 import conclave.state.AclRules;
@@ -161,6 +162,16 @@ public record AdminAccess(
             && !request.isFromThisHost()
             && !seesAllZnodes(ids);
     return hidesKeys ? viewer.without(Api.KEYS) : viewer;
+  }
+
+  /** Returns the paths that no ACL hides, and the keys if any host may read them. */
+  public Disclosure disclosureWithoutLogin() {
+    Viewer anyClient =
+        new Viewer(Set.of(Api.values()), skipAcl ? null : List.of(), tree, identities.schemes());
+    Disclosure all = anyClient.disclosure();
+    Disclosure znodes = anyClient.without(Api.KEYS).disclosure();
+    boolean hidesKeys = areKeysLocal || protection.keys() || protection.commands();
+    return place -> (hidesKeys || tree.keyspace().auth().isEnabled() ? znodes : all).shown(place);
   }
 
   /** Checks only the first few headers, because each takes a hash of the password. */

@@ -39,7 +39,8 @@ public final class MetricsPage {
             Counter.values(),
             Summary.values(),
             NamespaceMetric.values(),
-            TenantMetric.values())
+            TenantMetric.values(),
+            LimitMetric.values())
         .flatMap(Stream::of)
         .filter(metric -> metric.topic() == topic)
         .filter(metric -> !(metric instanceof Summary summary && summary.isGauge()))

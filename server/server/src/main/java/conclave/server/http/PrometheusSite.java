@@ -85,6 +85,7 @@ public final class PrometheusSite implements AutoCloseable {
     quantiles.update();
     Monitor.request(view, new Sink(text, quantiles));
     tenants.write(view.tenants(), text);
+    LimitSeries.write(view.limits(), text);
     writeSubtrees(view.largestSubtrees(), text);
     if (servesNoObservers(view.member())) {
       // As in ZooKeeper, followers have this metric here, though not in mntr.

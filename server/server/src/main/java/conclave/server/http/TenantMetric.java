@@ -8,7 +8,7 @@ enum TenantMetric implements ServerMetric {
   TENANT_RECEIVED_BYTES(Type.COUNTER, "bytes from the clients"),
   TENANT_SENT_BYTES(Type.COUNTER, "bytes to the clients"),
   TENANT_WAITED_MS(Type.COUNTER, "time that requests have waited for their turn"),
-  TENANT_QUOTA_MS(Type.COUNTER, "time that requests have waited because of a client quota"),
+  TENANT_QUOTA_MS(Type.COUNTER, "time that requests have waited because of a limit on rates"),
   TENANT_CONNECTIONS(Type.GAUGE, "open connections"),
   TENANT_SESSIONS(Type.GAUGE, "sessions"),
   TENANT_WATCHES(Type.GAUGE, "watches"),

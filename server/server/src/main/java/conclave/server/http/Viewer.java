@@ -5,6 +5,7 @@ import conclave.protocol.Id;
 import conclave.protocol.Paths;
 import conclave.report.Api;
 import conclave.server.activity.Names;
+import conclave.server.capacity.Disclosure;
 import conclave.server.loop.SharedTree;
 import conclave.state.AclRules;
 import conclave.state.AuthSchemes;
@@ -58,6 +59,14 @@ record Viewer(Set<Api> apis, @Nullable List<Id> ids, SharedTree tree, AuthScheme
       }
     }
     return path;
+  }
+
+  /** Like {@link #shown}, but also hides the names of an API that it doesn't see. */
+  Disclosure disclosure() {
+    return place ->
+        !sees(place.api())
+            ? Names.MORE
+            : place.api() == Api.KEYS ? place.path() : shownPaths().apply(place.path());
   }
 
   /** Returns {@link #shown} for many paths of znodes. Without closed ACLs, it reads no tree. */

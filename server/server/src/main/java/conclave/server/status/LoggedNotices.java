@@ -7,6 +7,9 @@ import conclave.server.activity.Names;
 import conclave.server.admin.Counter;
 import conclave.server.admin.LogRate;
 import conclave.server.admin.Recorder;
+import conclave.server.admin.ServerMetrics;
+import conclave.server.capacity.LimitKey;
+import conclave.server.capacity.RefusalInbox;
 import conclave.state.Notices;
 import java.util.Locale;
 import java.util.function.LongSupplier;
@@ -23,6 +26,7 @@ public final class LoggedNotices implements Notices {
   private final LogRate tenants;
   private final LogRate limits;
   private final LongSupplier nanos;
+  private final RefusalInbox refusals;
 
   /**
    * Used only under its own lock, because recovery, the replica and a restore report from different
@@ -36,8 +40,9 @@ public final class LoggedNotices implements Notices {
   /**
    * @param nanos monotonic time
    */
-  public LoggedNotices(LongSupplier nanos, Recorder recorder) {
-    this.recorder = recorder;
+  public LoggedNotices(LongSupplier nanos, ServerMetrics metrics) {
+    this.recorder = metrics.newRecorder();
+    this.refusals = metrics.refusals();
     this.nanos = nanos;
     this.quotas = new LogRate(nanos);
     this.tenants = new LogRate(nanos);
@@ -47,6 +52,7 @@ public final class LoggedNotices implements Notices {
 
   @Override
   public void quotaExceeded(String prefix, String what, boolean hard, long wouldBe, long limit) {
+    refusals.add(new LimitKey(LimitKey.Owner.QUOTA, prefix, what), hard ? 1 : 0);
     long others = quotas.next();
     if (others >= 0) {
       LOG.warn(
@@ -76,6 +82,7 @@ public final class LoggedNotices implements Notices {
 
   @Override
   public void tenantRefused(String tenant, TenantLimit what, long wouldBe, long limit) {
+    refusals.add(new LimitKey(LimitKey.Owner.TENANT, tenant, what.key()), 1);
     warn(
         tenants,
         "Refused a write of tenant %s: its %s would be %s, the limit is %s"
@@ -84,9 +91,16 @@ public final class LoggedNotices implements Notices {
 
   @Override
   public void treeRefused(long sessionId, String branch, String what, long wouldBe, long limit) {
+    refusals.add(LimitKey.ofBranch(branch), 1);
     String place =
         branch.equals(Paths.ROOT) ? "" : " with the large branch " + Names.shortened(branch);
     limitExceeded(sessionId, what + place, wouldBe, limit);
+  }
+
+  @Override
+  public void keysRefused(long wouldBe, long limit) {
+    refusals.add(LimitKey.KEYS, 1);
+    Notices.super.keysRefused(wouldBe, limit);
   }
 
   private void warn(LogRate rate, String text) {

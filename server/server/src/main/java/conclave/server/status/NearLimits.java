@@ -6,14 +6,13 @@ import conclave.server.activity.Limit;
 import conclave.server.activity.Origin;
 import conclave.server.activity.Size;
 import conclave.server.admin.ServerView;
+import conclave.server.capacity.LimitKey;
+import conclave.server.capacity.LimitUse;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.SharedTree;
 import conclave.server.transport.IoLoops;
-import conclave.state.QuotaUse;
-import conclave.state.StateMachine;
 import conclave.state.Subtrees;
 import java.net.InetAddress;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
@@ -24,11 +23,8 @@ record NearLimits(ServerView view, SharedTree tree, IoLoops loops) {
   /** Copying more children would hold the tree's lock for milliseconds. */
   private static final int MAX_COPIED_CHILDREN = 100_000;
 
-  /** So would reading more quotas. */
-  private static final int MAX_QUOTAS = 1_000;
-
   /** More would displace the events of other limits. */
-  private static final int LISTED_QUOTAS = 10;
+  private static final int LISTED_LIMITS = 10;
 
   /** The digits of a sequential name. */
   private static final int SHORT_NAME_LENGTH = 10;
@@ -77,17 +73,10 @@ record NearLimits(ServerView view, SharedTree tree, IoLoops loops) {
                   most.getValue(),
                   "connections from " + ((InetAddress) most.getKey()).getHostAddress()));
     }
-    Map<String, QuotaUse> quotas =
-        view.quotaCount() > MAX_QUOTAS ? Map.of() : tree.look(StateMachine::quotasByPath);
-    quotas.entrySet().stream()
-        .sorted(Comparator.comparingDouble(each -> -usedShare(each.getValue())))
-        .limit(LISTED_QUOTAS)
-        .forEach(each -> {
-          String path = each.getKey();
-          QuotaUse use = each.getValue();
-          check(Api.ZNODES, "the quota count", use.countLimit(), use.count(), "znodes in " + path);
-          check(Api.ZNODES, "the quota bytes", use.bytesLimit(), use.bytes(), "znodes in " + path);
-        });
+    view.limits().uses().stream()
+        .filter(use -> use.isNear() && !use.key().name().isEmpty())
+        .limit(LISTED_LIMITS)
+        .forEach(this::check);
     for (Size size : znodes) {
       if (size.count() > FEW_CHILDREN) {
         // Java clients refuse a longer reply.
@@ -101,10 +90,14 @@ record NearLimits(ServerView view, SharedTree tree, IoLoops loops) {
     }
   }
 
-  private static double usedShare(QuotaUse use) {
-    return Math.max(
-        use.countLimit() > 0 ? (double) use.count() / use.countLimit() : 0,
-        use.bytesLimit() > 0 ? (double) use.bytes() / use.bytesLimit() : 0);
+  private void check(LimitUse use) {
+    LimitKey key = use.key();
+    String name = key.name();
+    if (key.owner() == LimitKey.Owner.QUOTA) {
+      check(Api.ZNODES, "the quota " + key.limit(), use.most(), use.used(), "znodes in " + name);
+    } else if (key.owner() == LimitKey.Owner.TENANT) {
+      check(Api.ZNODES, "the limit " + key.limit(), use.most(), use.used(), "tenant " + name);
+    }
   }
 
   private long listBytes(String path) {

@@ -4,8 +4,8 @@ import conclave.server.activity.ActivityLog;
 import conclave.server.activity.ActivityThread;
 import conclave.server.activity.Pauses;
 import conclave.server.admin.Recorder;
-import conclave.server.admin.ServerView;
 import conclave.server.admin.Summary;
+import conclave.server.capacity.LimitReport;
 import conclave.server.http.ActivityPages;
 import conclave.server.http.AdminAccess;
 import conclave.server.loop.DataSizes;
@@ -13,13 +13,19 @@ import conclave.server.transport.IoLoops;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** Connects the lists of activity with their thread and their pages. */
 public final class ServerActivity implements AutoCloseable {
+  // Many limits are read less often, but several times in each period of a forecast.
+  private static final int LIMITS_PER_MS = 2;
+  private static final int MIN_PERIOD_MS = 1_000;
+  private static final int MAX_PERIOD_MS = 5_000;
+
   private final ActivityThread thread;
   private final ActivityPages pages;
 
-  public ServerActivity(ServerView view, AdminAccess access, IoLoops loops) {
+  public ServerActivity(ServerStatus view, AdminAccess access, IoLoops loops) {
     // Only the holder of the log's lock uses the recorder.
     Recorder recorder = view.metrics().newRecorder();
     Pauses pauses =
@@ -28,6 +34,7 @@ public final class ServerActivity implements AutoCloseable {
     ActivityLog log = new ActivityLog(view.metrics().activity(), pauses, System::nanoTime);
     DataCensus census = new DataCensus(access.tree());
     NearLimits limits = new NearLimits(view, access.tree(), loops);
+    LimitSurvey survey = new LimitSurvey(view, access.tree(), access.disclosureWithoutLogin());
     this.thread =
         new ActivityThread(
             log,
@@ -35,6 +42,12 @@ public final class ServerActivity implements AutoCloseable {
             sizes -> {
               limits.check(sizes);
               return census.rows(sizes);
+            },
+            () -> {
+              LimitReport report = survey.read();
+              view.limits(report);
+              return TimeUnit.MILLISECONDS.toNanos(
+                  Math.clamp(report.uses().size() / LIMITS_PER_MS, MIN_PERIOD_MS, MAX_PERIOD_MS));
             });
     this.pages = new ActivityPages(log, view, access, loops::origins);
   }

@@ -29,6 +29,7 @@ import conclave.server.admin.ServerView;
 import conclave.server.admin.SessionView;
 import conclave.server.auth.StoredIdentities;
 import conclave.server.auth.Validity;
+import conclave.server.capacity.LimitReport;
 import conclave.server.config.ServerConfig;
 import conclave.server.loop.ReplicaLoop;
 import conclave.server.loop.SharedTree;
@@ -107,6 +108,7 @@ public final class ServerStatus implements ServerView {
   private volatile Supplier<List<ClientCertificate>> clientCertificates = List::of;
   private volatile @Nullable String adminUrl;
   private volatile @Nullable ServerExposure exposure;
+  private volatile LimitReport limitReport = LimitReport.NONE;
   private volatile int clientPort = -1;
   private volatile int secureClientPort = -1;
 
@@ -684,6 +686,15 @@ public final class ServerStatus implements ServerView {
   @Override
   public List<TenantUse> tenantSizes() {
     return tree.look(StateMachine::tenants);
+  }
+
+  void limits(LimitReport latest) {
+    limitReport = latest;
+  }
+
+  @Override
+  public LimitReport limits() {
+    return limitReport;
   }
 
   @Override

@@ -9,6 +9,7 @@ import conclave.replica.admission.TenantUsage;
 import conclave.replica.identity.Conflict;
 import conclave.replica.members.Wait;
 import conclave.report.PortFinding;
+import conclave.server.capacity.LimitReport;
 import conclave.server.config.AdmissionSettings;
 import conclave.server.config.ServerConfig;
 import conclave.state.HighCounter;
@@ -229,6 +230,11 @@ class FakeServer implements ServerView {
   @Override
   public PathsBySession ephemerals() {
     return new PathsBySession(ephemerals, () -> 0);
+  }
+
+  @Override
+  public LimitReport limits() {
+    return LimitReport.NONE;
   }
 
   @Override

@@ -19,6 +19,18 @@ class SlowedTenantsTest {
   }
 
   @Test
+  void aDefinedTenantIsCalledATenant() {
+    try (LogLines log = new LogLines(SlowedTenants.class)) {
+      use("shop", 1_000, 5_000);
+      slowed.check();
+
+      assertThat(String.join("", log.messages()))
+          .startsWith("Tenant shop is slowed")
+          .contains("because of its limit.");
+    }
+  }
+
+  @Test
   void theWaitingTenantWithTheMostLoadIsLoggedOnceAMinute() {
     try (LogLines log = new LogLines(SlowedTenants.class)) {
       use("10.0.0.1", 1_000, 999);

@@ -18,7 +18,7 @@ class LoggedNoticesTest {
   @Test
   void digestMismatchesAreCountedAndLoggedOnceASecond() {
     ServerMetrics metrics = new ServerMetrics(false);
-    LoggedNotices notices = new LoggedNotices(nanos::get, metrics.newRecorder());
+    LoggedNotices notices = new LoggedNotices(nanos::get, metrics);
     ListAppender<ILoggingEvent> lines = new ListAppender<>();
     lines.start();
     Logger logger = (Logger) LoggerFactory.getLogger("conclave.server.LoggedNotices");

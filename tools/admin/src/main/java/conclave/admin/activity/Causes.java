@@ -233,7 +233,7 @@ final class Causes {
         Amounts.duration(recent.stream().mapToLong(SlowRequest::durationMs).max().orElseThrow());
     String cause =
         switch (Collections.max(waitsMs.entrySet(), Map.Entry.comparingByValue()).getKey()) {
-          case "turn" -> "waited for their turn, or for their client quota";
+          case "turn" -> "waited for their turn, or for a limit on their rate";
           case "leader" -> "waited for the leader";
           case "disk" -> "waited for the disk";
           case "quorum" -> "waited for the other members";

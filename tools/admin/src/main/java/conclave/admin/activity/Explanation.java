@@ -171,6 +171,7 @@ record Explanation(
     TreeSet<String> addresses =
         known.stream().map(Client::address).collect(Collectors.toCollection(TreeSet::new));
     List<String> users = known.stream().map(Client::user).distinct().toList();
+    List<String> details = known.stream().map(Client::details).distinct().toList();
     if (hosts.contains(Client.OTHER.name())) {
       return "many clients"
           + hosts.stream()
@@ -180,7 +181,9 @@ record Explanation(
               .orElse("");
     }
     if (addresses.size() == 1) {
-      return users.size() + " users on " + addresses.first();
+      return (users.size() < details.size() ? details.size() + " clients" : users.size() + " users")
+          + " on "
+          + addresses.first();
     }
     String common =
         addresses
@@ -192,6 +195,6 @@ record Explanation(
     return addresses.size()
         + " hosts"
         + (network.isEmpty() ? "" : " in " + network + "*")
-        + (users.size() == 1 && !users.get(0).isEmpty() ? " (" + users.get(0) + ")" : "");
+        + (details.size() == 1 ? details.get(0) : "");
   }
 }

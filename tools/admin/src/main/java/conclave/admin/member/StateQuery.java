@@ -10,7 +10,9 @@ import conclave.protocol.MembershipText;
 import conclave.protocol.status.Figure;
 import conclave.protocol.status.MemberState;
 import conclave.protocol.status.MemberState.Protected;
+import conclave.protocol.status.Problem;
 import conclave.report.Certificates;
+import conclave.report.LimitWarnings;
 import conclave.report.PortFinding;
 import conclave.report.ZooKeeperPages;
 import java.io.IOException;
@@ -22,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +101,23 @@ public record StateQuery(Target target, int timeoutMs) {
     return known.isServing() && !known.hasMetrics() && commands != null
         ? known.with(monitored(server, commands))
         : known;
+  }
+
+  /** Adds the hidden names that the login may see to a report. Keeps the report on a failure. */
+  public QueriedServer withNames(QueriedServer server, HttpEndpoint lists) {
+    try {
+      List<Problem> problems =
+          command(target.withLogin(lists), "limits", LimitWarnings.class).warnings().stream()
+              .flatMap(each ->
+                  Stream.of(Problem.Code.values())
+                      .filter(code -> code.isAboutLimits() && code.name().equals(each.code()))
+                      .map(code -> new Problem(code, each.text())))
+              .toList();
+      return new QueriedServer(
+          server.at(), server.id(), server.failure(), server.state().withLimits(problems));
+    } catch (IOException e) {
+      return server;
+    }
   }
 
   /** Returns all metrics of {@code mntr} by name; none if that word is disabled. */

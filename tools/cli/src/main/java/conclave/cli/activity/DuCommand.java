@@ -15,6 +15,7 @@ import conclave.protocol.Paths;
 import conclave.report.Api;
 import conclave.report.SizeList;
 import conclave.report.json.Json;
+import conclave.report.json.OmitNull;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -34,7 +35,7 @@ import picocli.CommandLine.Parameters;
     name = "du",
     header = "Show the largest subtrees and prefixes",
     description =
-        "A member reads the sizes from sums that it keeps, so a large tree costs no more requests than a small one. BYTES is approximate memory, without ACLs and the history of keys. HISTORY estimates the memory of old revisions, from 1 MiB on. Without PATH, it shows znodes and keys.",
+        "A member reads the sizes from sums that it keeps, so a large tree costs no more requests than a small one. BYTES is approximate memory, without ACLs and the history of keys. HISTORY estimates the memory of old revisions, from 1 MiB on. TENANT appears if a row belongs to one. Without PATH, it shows znodes and keys.",
     footer = {
       "@|bold Exit status:|@",
       "  0  Done.",
@@ -146,7 +147,13 @@ public final class DuCommand implements Callable<Integer> {
     return Stream.of(cells).filter(Objects::nonNull).toList();
   }
 
-  private record Row(Api api, String path, long count, long bytes, long historyBytes) {}
+  private record Row(
+      Api api,
+      String path,
+      long count,
+      long bytes,
+      long historyBytes,
+      @OmitNull @Nullable String tenant) {}
 
   private void print(List<List<SizeList.Size>> lists, String chroot) {
     PrintStream out = StandardOutput.open(false);
@@ -154,12 +161,14 @@ public final class DuCommand implements Callable<Integer> {
     for (List<SizeList.Size> sizes : lists) {
       Api api = sizes.get(0).api();
       boolean hasHistory = sizes.get(0).historyBytesOrZero() >= NOTABLE_HISTORY_BYTES;
+      boolean hasTenant = sizes.stream().anyMatch(each -> each.tenant() != null);
       Table table =
           new Table(
               row(
                   ">BYTES",
                   hasHistory ? ">HISTORY" : null,
                   ">" + api.word().toUpperCase(Locale.ROOT),
+                  hasTenant ? "TENANT" : null,
                   api == Api.KEYS ? "PREFIX" : "PATH"));
       for (SizeList.Size each : sizes) {
         String path =
@@ -168,13 +177,23 @@ public final class DuCommand implements Callable<Integer> {
                 : each.path().equals(chroot) ? Paths.ROOT : each.path().substring(chroot.length());
         if (json) {
           out.println(
-              Json.line(new Row(api, path, each.count(), each.bytes(), each.historyBytesOrZero())));
+              Json.line(
+                  new Row(
+                      api,
+                      path,
+                      each.count(),
+                      each.bytes(),
+                      each.historyBytesOrZero(),
+                      each.tenant())));
         }
         table.add(
             row(
                 Sizes.text(each.bytes()),
                 hasHistory ? Sizes.text(each.historyBytesOrZero()) : null,
                 Amounts.number((double) each.count()),
+                hasTenant
+                    ? ActivityText.line(Objects.requireNonNullElse(each.tenant(), "-"))
+                    : null,
                 ActivityText.line(api.shown(path))));
       }
       out.print(json ? "" : separator + table.text());
