@@ -88,6 +88,39 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} will soon refuse to create znodes in large subtrees."
+      - alert: TreeRefuses
+        expr: max_over_time(tree_refusing[5m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The tree of {{ $labels.job }} is full, and refuses writes in {{ or $labels.path \"etcd's keys\" }}."
+      - alert: FullSoon
+        # Without "for", because the server has already watched the growth for a minute or more.
+        expr: min by (namespace, job, ensemble, tenant, limit, path) (full_in_seconds)
+        labels: { severity: warning }
+        annotations:
+          summary: "The limit {{ $labels.limit }} of {{ or $labels.tenant $labels.job }} is reached in about {{ $value | humanizeDuration }}{{ with $labels.path }}; {{ . }} grows{{ end }}."
+      - alert: TenantNearLimit
+        expr: max by (namespace, job, ensemble, tenant, limit) (tenant_use / (tenant_limit > 0)) >= 0.8
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.tenant }} uses {{ $value | humanizePercentage }} of its limit {{ $labels.limit }}."
+      - alert: TenantRefused
+        expr: sum by (namespace, job, ensemble, tenant, limit) (increase(tenant_refusals[5m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Requests of {{ $labels.tenant }} are refused by its limit on {{ $labels.limit }}."
+      - alert: QuotaNearLimit
+        expr: max by (namespace, job, ensemble, path, limit) (quota_use / (quota_limit > 0)) >= 0.8
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The quota on {{ $labels.path }} uses {{ $value | humanizePercentage }} of its limit {{ $labels.limit }}."
+      - alert: QuotaRefuses
+        expr: sum by (namespace, job, ensemble, path, limit) (increase(quota_refusals[5m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The quota on {{ $labels.path }} refuses writes by its limit {{ $labels.limit }}."
       - alert: MemoryNearLimit
         expr: memory_bytes > 0.8 * max_memory_bytes
         for: 1m

@@ -70,3 +70,37 @@ tests:
           - {labels: '{alertname="BackupUnverified", job="weak"}', value: 1}
           - {labels: '{alertname="BackupLostFiles", job="weak"}', value: 1}
           - {labels: '{alertname="BackupDown", job="vanished"}', value: 1}
+  - name: limits are named once for an ensemble
+    interval: 1m
+    input_series:
+      - {series: 'full_in_seconds{job="zk", instance="1", limit="maxTreeBytes", path="/svc/queue"}', values: 10800+0x9}
+      - {series: 'full_in_seconds{job="zk", instance="2", limit="maxTreeBytes", path="/svc/queue"}', values: 10900+0x9}
+      - {series: 'full_in_seconds{job="zk", instance="1", limit="bytes", tenant="shop"}', values: 120+0x9}
+      - {series: 'tree_refusing{job="zk", instance="1", limit="maxTreeBytes", path="/svc/queue"}', values: 1+0x9}
+      - {series: 'tenant_use{job="zk", instance="1", tenant="shop", limit="bytes"}', values: 80+0x9}
+      - {series: 'tenant_limit{job="zk", instance="1", tenant="shop", limit="bytes"}', values: 100+0x9}
+      - {series: 'tenant_refusals{job="zk", instance="1", tenant="shop", limit="bytes"}', values: 0+1x9}
+      - {series: 'tenant_use{job="zk", instance="1", tenant="calm", limit="bytes"}', values: 79+0x9}
+      - {series: 'tenant_limit{job="zk", instance="1", tenant="calm", limit="bytes"}', values: 100+0x9}
+      - {series: 'tenant_refusals{job="zk", instance="1", tenant="calm", limit="bytes"}', values: 7+0x9}
+      - {series: 'tenant_use{job="zk", instance="1", tenant="unlimited", limit="bytes"}', values: 500+0x9}
+      - {series: 'quota_use{job="zk", instance="1", path="/a", limit="count"}', values: 9+0x9}
+      - {series: 'quota_limit{job="zk", instance="1", path="/a", limit="count"}', values: 10+0x9}
+      - {series: 'quota_refusals{job="zk", instance="1", path="/a", limit="count"}', values: 0+1x9}
+    promql_expr_test:
+      - expr: count by (alertname, tenant, path) (ALERTS{alertstate="firing", alertname!="FullSoon"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="TreeRefuses", path="/svc/queue"}', value: 1}
+          - {labels: '{alertname="TenantNearLimit", tenant="shop"}', value: 1}
+          - {labels: '{alertname="TenantRefused", tenant="shop"}', value: 1}
+          - {labels: '{alertname="QuotaNearLimit", path="/a"}', value: 1}
+          - {labels: '{alertname="QuotaRefuses", path="/a"}', value: 1}
+    alert_rule_test:
+      - alertname: FullSoon
+        eval_time: 0m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: zk, limit: maxTreeBytes, path: /svc/queue}
+            exp_annotations: {summary: "The limit maxTreeBytes of zk is reached in about 3h 0m 0s; /svc/queue grows."}
+          - exp_labels: {severity: warning, job: zk, limit: bytes, tenant: shop}
+            exp_annotations: {summary: "The limit bytes of shop is reached in about 2m 0s."}
