@@ -65,8 +65,8 @@ tests:
           - {labels: '{alertname="MemberCutOff", job="weak"}', value: 1}
           - {labels: '{alertname="LogBlocked", job="weak"}', value: 1}
           - {labels: '{alertname="DiskFull", job="weak"}', value: 1}
-          - {labels: '{alertname="CertificateExpiring", job="weak"}', value: 2}
-          - {labels: '{alertname="ClientCertificateExpiring", job="weak"}', value: 2}
+          - {labels: '{alertname="CertificateExpiring", job="weak"}', value: 1}
+          - {labels: '{alertname="ClientCertificateExpiring", job="weak"}', value: 1}
           - {labels: '{alertname="BackupUnverified", job="weak"}', value: 1}
           - {labels: '{alertname="BackupLostFiles", job="weak"}', value: 1}
           - {labels: '{alertname="BackupDown", job="vanished"}', value: 1}
