@@ -133,6 +133,8 @@ class LimitWarningsTest {
               "tenant_refusals{tenant=\"shop\",limit=\"clients\"} 1.0");
       assertThat(run("top hot")).contains("(tenant shop) create");
       assertThat(run("top events")).contains("too many ephemerals of tenant shop (its limit:");
+      Main.execute("shell", "-e", "top -t -i 10ms", "-S", server.connectString());
+      assertThat(captured.out()).containsPattern("\nshop +\\d");
       assertThat(run("du"))
           .containsPattern("ZNODES +TENANT +PATH")
           .containsPattern("4 +shop +/shop\n")
