@@ -237,14 +237,14 @@ class NoisyTenantTest {
     RawClient noisy = noisySession();
 
     assertThat(refusedOf(noisy, Collections.nCopies(850, item()))).isZero();
-    awaitStatus("WARN1");
+    awaitStatus("tenant search uses 8\\d % of its limit bytes");
     assertThat(refusedOf(noisy, Collections.nCopies(3000, item()))).isBetween(2850L, 2870L);
     assertThat(put(Http.at(ensemble.etcdEndpoint(member)), "search/a", ITEM_BYTES * 2))
         .contains("database space exceeded");
     assertThat(refusedOf(noisy, watches("a", 2 * MOST_WATCHES))).isEqualTo(MOST_WATCHES);
     assertThat(leakSessions(3 * MOST_SESSIONS)).isEqualTo(MOST_SESSIONS - 1);
     assertOthersContinue();
-    awaitStatus("REFUSED1");
+    awaitStatus("tenant search: writes are refused");
 
     electAnotherLeader(noisy);
 
@@ -278,12 +278,12 @@ class NoisyTenantTest {
     RawClient noisy = noisySession();
 
     assertThat(refusedOf(noisy, Collections.nCopies(1600, item()))).isZero();
-    awaitStatus("WARN2");
+    awaitStatus("uses 8\\d % of maxTreeBytes");
     assertThat(refusedOf(noisy, Collections.nCopies(3000, item()))).isBetween(2700L, 2750L);
     assertThat(refusedOf(noisy, watches("a", 20_000))).isZero();
     assertThat(leakSessions(100)).isEqualTo(100);
     assertOthersContinue();
-    awaitStatus("REFUSED2");
+    awaitStatus("refuses writes in " + QUEUE);
 
     electAnotherLeader(noisy);
 
