@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
+  isDefined,
   limitIn,
   limitsPath,
   quotaName,
@@ -8,16 +9,33 @@ import {
 } from "../../main/resources/conclave/console/ui/lib/limits.js";
 
 test("a tenant names the znode of its quota", () => {
-  const paths = ["10.0.0.7", "0:0:0:0:0:0:0:1", "ip:10.0.0.0/8", "etcd:ann", "/app"].map((tenant) =>
-    limitsPath(quotaName(tenant)).replace(/^\/zookeeper\/quota|\/zookeeper_limits$/g, ""),
+  const paths = ["10.0.0.7", "0:0:0:0:0:0:0:1", "ip:10.0.0.0/8", "etcd:ann", "/svc/app"].map(
+    (tenant) =>
+      limitsPath(quotaName(tenant)).replace(/^\/zookeeper\/quota|\/zookeeper_limits$/g, ""),
   );
   assert.deepEqual(paths, [
     "/zookeeper/clients/ip:10.0.0.7",
     "/zookeeper/clients/ip:0:0:0:0:0:0:0:1",
     "/zookeeper/clients/ip:10.0.0.0%2F8",
     "/zookeeper/clients/etcd:ann",
-    "/app",
+    "/svc/app",
   ]);
+});
+
+test("a defined tenant is neither an address nor a client quota", () => {
+  const defined = ["cafe", "1a", "Team_B.eu-1"];
+  const others = [
+    "10.0.0.7",
+    "fe80:0:0:0:0:0:0:1%eth0",
+    "sasl:ann",
+    "/svc/a",
+    "super",
+    "other",
+    "",
+  ];
+  assert.deepEqual([...defined, ...others].filter(isDefined), defined);
+  assert.equal(quotaName("cafe"), "cafe");
+  assert.equal(quotaName(others[1]), `ip:${others[1]}`);
 });
 
 test("other limits stay", () => {

@@ -14,6 +14,7 @@ import conclave.console.ensemble.Sampler;
 import conclave.console.ensemble.SecurityApi;
 import conclave.console.ensemble.ServerConnections;
 import conclave.console.ensemble.ServerProtections;
+import conclave.console.ensemble.TenantApi;
 import conclave.console.events.EventApi;
 import conclave.console.history.HistoryApi;
 import conclave.console.history.KeyUndoApi;
@@ -103,6 +104,7 @@ final class Site implements AutoCloseable {
     new LeaseApi(gateway).addTo(router);
     new ClientsApi(overseers, atClientPorts).addTo(router);
     new ActivityApi(overseers, members).addTo(router);
+    new TenantApi(overseers, members).addTo(router);
     new SecurityApi(overseers, members).addTo(router);
     Past past = new Past(options.archive(), overseers, gateway, workers.replays());
     new HistoryApi(past, members::lastZxid).addTo(router);

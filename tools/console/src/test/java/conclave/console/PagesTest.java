@@ -286,7 +286,7 @@ class PagesTest {
     try (Traffic busy = new Traffic(ensemble.servers.get(0), "127.0.0.2", 20);
         Traffic limited = new Traffic(ensemble.servers.get(1), "127.0.0.3", 100)) {
       open("clients")
-          .sees("by its client quota", "127.0.0.2:")
+          .sees("by its limits", "127.0.0.2:")
           .inspect("clients")
           .click(busy.session())
           .sees("/worker-", "/zookeeper/config")

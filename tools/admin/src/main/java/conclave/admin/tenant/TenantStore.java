@@ -4,6 +4,7 @@ import conclave.admin.subtree.SubtreeException;
 import conclave.admin.subtree.TreeSession;
 import conclave.admin.subtree.Write;
 import conclave.client.Children;
+import conclave.client.ConclaveClient;
 import conclave.client.Node;
 import conclave.client.Outcome;
 import conclave.protocol.Acl;
@@ -27,8 +28,18 @@ public record TenantStore(TreeSession session) {
   /** A tenant, and the version of its znode. */
   public record Stored(TenantSpec spec, int version) {}
 
+  /**
+   * Keeps a tool's session out of the tenants whose paths it reads next. Servers assign a client by
+   * its first path, again after each change of a limit, and a tenant's limits would slow the tool.
+   * Doesn't block.
+   */
+  public static void stayOutsideTenants(ConclaveClient client) {
+    var unused = client.exists("/conclave-no-tenant");
+  }
+
   /** Returns all tenants by name. */
   public SortedMap<String, Stored> read() {
+    stayOutsideTenants(session.client());
     // The last command may have used another member.
     session.client().sync(Paths.ZOOKEEPER).join();
     Optional<Children> names =

@@ -145,7 +145,10 @@ public final class Problem extends RuntimeException {
       case QUOTA_EXCEEDED ->
           Kind.QUOTA_EXCEEDED.because(path + " exceeds a quota, or the tree is full.");
       case BAD_ARGUMENTS ->
-          Kind.BAD_REQUEST.because("The server doesn't allow this for " + path + ".");
+          Kind.BAD_REQUEST.because(
+              "The server doesn't allow this for "
+                  + path
+                  + ". Its tenant or the tree may be full.");
       case UNIMPLEMENTED ->
           Kind.NOT_CONFIGURED.because(
               "The server lacks this operation. A time to live needs extendedTypesEnabled.");

@@ -1,12 +1,33 @@
 const CLIENTS = "/zookeeper/quota/zookeeper/clients";
 
+/** @type {Record<Api["TenantLimit"]["name"], string>} the titles of a tenant's limits */
+export const TENANT_LIMITS = {
+  bytes: "Bytes",
+  entries: "Znodes and keys",
+  operationsPerSecond: "Operations a second",
+  bytesPerSecond: "Bytes a second",
+  sessions: "Sessions",
+  sessionsPerSecond: "New sessions a second",
+  watches: "Watches",
+  ephemerals: "Ephemerals",
+};
+
+/**
+ * Whether a client's tenant is a defined one. The names of addresses and client quotas have a colon
+ * or a slash, or no letter.
+ * @param {string} tenant
+ */
+export function isDefined(tenant) {
+  return /^(?=.*[A-Za-z])(?!(default|other|super)$)[\w.-]+$/.test(tenant);
+}
+
 /**
  * Returns the name of the quota that applies to a client, or would: its tenant is such a name or
  * its bare address.
  * @param {string} tenant
  */
 export function quotaName(tenant) {
-  return /^([\d.]+|[\da-f:]+(%.*)?)$/.test(tenant) ? `ip:${tenant}` : tenant;
+  return /^([\d.]+|[\da-f]*:[\da-f]*:[\da-f:]*(%.*)?)$/.test(tenant) ? `ip:${tenant}` : tenant;
 }
 
 /** @param {string} name of a quota for clients, or the path that they use first */

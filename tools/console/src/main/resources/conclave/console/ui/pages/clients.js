@@ -1,8 +1,9 @@
+import { useState } from "preact/hooks";
 import { get } from "../lib/api.js";
 import { consoleTimeMs } from "../lib/clock.js";
 import { counted, duration, NONE, number, size } from "../lib/format.js";
 import { html } from "../lib/html.js";
-import { useLoad } from "../lib/load.js";
+import { useLoad, useMayWrite } from "../lib/load.js";
 import { link, navigateOnSubmit } from "../lib/route.js";
 import { tenantRates } from "../lib/tenants.js";
 import {
@@ -17,7 +18,9 @@ import {
   table,
   time,
 } from "../parts/basics.js";
+import { LimitDialog } from "../parts/limit.js";
 import { notice, whenLoaded } from "../parts/states.js";
+import { DefinedTenants } from "./clients/tenants.js";
 
 /** @typedef {ReturnType<typeof tenantRates>} Rates */
 /** @typedef {Api["Clients"] & {rates?: Rates}} Census */
@@ -35,6 +38,19 @@ export function Clients({ view }) {
 
 /** @param {{contains?: string}} props */
 function AllClients({ contains }) {
+  const mayWrite = useMayWrite();
+  const [limited, setLimited] = useState("");
+  const [edits, setEdits] = useState(0);
+  /** The super user has no limits. @param {string} tenant */
+  const limit = (tenant) =>
+    mayWrite &&
+    tenant !== "super" &&
+    html`<button onClick=${() => setLimited(tenant)}>Limit…</button>`;
+  function close() {
+    setLimited("");
+    setEdits(edits + 1);
+  }
+
   /** @param {AbortSignal} signal @param {Census | undefined} previous */
   async function load(signal, previous) {
     /** @type {Census} */
@@ -57,7 +73,9 @@ function AllClients({ contains }) {
         /><button>Filter</button>
       </form>
     </div>
-    ${whenLoaded(useLoad([contains], load, REFRESH), (census) => [gaps(census.silentServers), html`<${Card} title="Tenants by load">${tenants(census)}<//>`, sessions(census)])}`;
+    <${DefinedTenants} limit=${limit} version=${edits} />
+    ${whenLoaded(useLoad([contains], load, REFRESH), (census) => [gaps(census.silentServers), html`<${Card} title="Tenants by load">${tenants(census, limit)}<//>`, sessions(census)])}
+    ${limited && html`<${LimitDialog} tenant=${limited} close=${close} />`}`;
 }
 
 /** @param {string[]} servers */
@@ -72,8 +90,8 @@ function gaps(servers) {
   );
 }
 
-/** @param {Census} census */
-function tenants({ tenants, rates }) {
+/** @param {Census} census @param {(tenant: string) => Content} limit returns its button */
+function tenants({ tenants, rates }, limit) {
   if (tenants.length === 0) {
     return empty("Only Conclave's AdminServers report the load by tenant. Name them with --admin.");
   }
@@ -101,13 +119,14 @@ function tenants({ tenants, rates }) {
     ["In/s", ({ receivedBytes }) => size(receivedBytes), "number"],
     ["Out/s", ({ sentBytes }) => size(sentBytes), "number"],
     ["Sessions", ({ sessions }) => number(sessions), "number"],
+    ["Actions", ({ name }) => limit(name) || NONE, "number"],
   ]);
 }
 
 /** @param {Rates[number]} rate */
 function slowed({ quotaMs, waitedMs }) {
   if (quotaMs > 0) {
-    return badge(`by its client quota: ${number(Math.ceil(quotaMs))} ms/s`, "warning");
+    return badge(`by its limits: ${number(Math.ceil(quotaMs))} ms/s`, "warning");
   }
   return waitedMs < NOTABLE_WAIT_MS_PER_S
     ? "no"

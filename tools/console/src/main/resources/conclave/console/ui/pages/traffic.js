@@ -6,10 +6,10 @@ import { rangeParameters } from "../lib/range.js";
 import { link, linkWith } from "../lib/route.js";
 import { eventTable, useActivity } from "../parts/activity.js";
 import { Card, choices, empty } from "../parts/basics.js";
+import { LimitDialog } from "../parts/limit.js";
 import { RangePicker } from "../parts/range.js";
 import { notice, whenLoaded } from "../parts/states.js";
 import { hotPaths } from "./traffic/hot.js";
-import { LimitDialog } from "./traffic/limit.js";
 import { ended, growth, slowRequests } from "./traffic/lists.js";
 
 const LISTS = {
@@ -52,7 +52,7 @@ export function Traffic({ view }) {
       <${RangePicker} view=${view} />
     </div>
     ${whenLoaded(loaded, (activity) => [gaps(activity.gaps), causes(activity.causes, list), show(activity)], "Asking the members…")}
-    ${limited && html`<${LimitDialog} client=${limited} close=${() => setLimited(null)} />`}`;
+    ${limited && html`<${LimitDialog} tenant=${limited.tenant} close=${() => setLimited(null)} />`}`;
 }
 
 /** @param {string[]} sentences */

@@ -78,7 +78,8 @@ function QuotaDialog({ path, limits, close }) {
   );
   return html`<${Dialog} title="Quota of ${path}" action="Save" ...${{ submit, close }}
     ><p class="muted">
-      A soft limit logs a warning. A hard limit refuses writes if the servers have enforceQuota.
+      A soft limit logs a warning. A hard limit that you save here refuses writes. ZooKeeper and
+      Conclave 0.7 need enforceQuota for that.
     </p>
     <div class="halves">${inputs}</div><//
   >`;

@@ -35,7 +35,7 @@ const rate = (perSecond) => (perSecond ? number(perSecond) : NONE);
 /**
  * @param {Api["Activity"]} activity
  * @param {View} view
- * @param {(client: Api["Origin"]) => void} [limit] opens the dialog for a client's quota
+ * @param {(client: Api["Origin"]) => void} [limit] opens the dialog for a client's limits
  */
 export function hotPaths({ hotPaths: all, sinceMs }, view, limit) {
   const by = view.by && view.by in TITLES ? view.by : "load";

@@ -1,12 +1,20 @@
 import { useState } from "preact/hooks";
-import { at, hasCode, request } from "../../lib/api.js";
-import { html } from "../../lib/html.js";
-import { limitIn, limitsPath, quotaName, withLimits } from "../../lib/limits.js";
-import { useLoad } from "../../lib/load.js";
-import { Dialog, field, withValue } from "../../parts/dialog.js";
-import { whenLoaded } from "../../parts/states.js";
+import { at, hasCode, request } from "../lib/api.js";
+import { html } from "../lib/html.js";
+import {
+  isDefined,
+  limitIn,
+  limitsPath,
+  quotaName,
+  TENANT_LIMITS,
+  withLimits,
+} from "../lib/limits.js";
+import { useLoad } from "../lib/load.js";
+import { Dialog, field, withValue } from "./dialog.js";
+import { whenLoaded } from "./states.js";
+import { TenantDialog } from "./tenant.js";
 
-const LIMITS = { operationsPerSecond: "Operations a second", bytesPerSecond: "Bytes a second" };
+const LIMITS = /** @type {const} */ (["operationsPerSecond", "bytesPerSecond"]);
 
 /** @param {string} target @param {AbortSignal} signal @returns null if there is no such quota */
 async function read(target, signal) {
@@ -21,9 +29,14 @@ async function read(target, signal) {
   }
 }
 
-/** Sets the quota of a client. @param {{client: Api["Origin"], close: () => void}} props */
-export function LimitDialog({ client, close }) {
-  const [name, setName] = useState(quotaName(client.tenant));
+/** Edits a defined tenant, or else a client quota. @param {{tenant: string, close: () => void}} props */
+export function LimitDialog(props) {
+  return html`<${isDefined(props.tenant) ? TenantDialog : ClientQuotaDialog} ...${props} />`;
+}
+
+/** @param {{tenant: string, close: () => void}} props */
+function ClientQuotaDialog({ tenant, close }) {
+  const [name, setName] = useState(quotaName(tenant));
   const loaded = useLoad([name], (signal) => read(at("znodes", limitsPath(name)), signal));
 
   /** @param {Record<string, string>} fields */
@@ -44,9 +57,9 @@ export function LimitDialog({ client, close }) {
   /** @param {{text: string} | null} quota */
   const inputs = (quota) =>
     html`<div class="halves" key=${quota?.text}>
-      ${Object.entries(LIMITS).map(([limit, label]) =>
+      ${LIMITS.map((limit) =>
         field(
-          label,
+          TENANT_LIMITS[limit],
           html`<input
             name=${limit}
             type="number"
@@ -64,7 +77,7 @@ export function LimitDialog({ client, close }) {
       Requests beyond the limits wait, and the sessions stay. Each member applies the limits to its
       own clients.
     </p>
-    ${field("Clients", html`<input class="mono" value=${name} onInput=${withValue(setName)} />`, "All of them share the client quota: ip:ADDRESS, sasl:NAME, x509:NAME, digest:USER:HASH or etcd:NAME.")}
+    ${field("Clients", html`<input class="mono" value=${name} onInput=${withValue(setName)} />`, "All of them share the client quota: ip:ADDRESS, sasl:NAME, x509:NAME, digest:USER:HASH, etcd:NAME, or a path that they use first.")}
     ${whenLoaded(loaded, inputs)}<//
   >`;
 }
