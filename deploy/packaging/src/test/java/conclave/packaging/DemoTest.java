@@ -58,6 +58,10 @@ class DemoTest {
         .contains("11 of 11 changes written.", " 0 failures;")
         .doesNotContain("WARN")
         .endsWith("All checks have passed.\n");
+    assertThat(number(await("accepted [\\d,]+ messages, and refused (\\d+)").group(1)))
+        .isGreaterThan(20);
+    assertThat(demo.log())
+        .containsPattern("20 new invoices and made [1-9][\\d,]* other writes, with 0 failures");
     assertThat(shownInReadme().matches(0, demo.log())).as(demo::log).isTrue();
     assertThat(servers).noneMatch(DemoTest::isRunning);
     assertThat(temporary).isEmptyDirectory();
@@ -201,7 +205,8 @@ class DemoTest {
             "0x[0-9a-f]+",
             "/\\S*conclave-demo-\\S+",
             "(?<=[Ss]erver )\\d",
-            "[\\d,]+(?= writes| read back)");
+            "[\\d,]+(?= writes| read back| messages| other writes)",
+            "(?<=refused )\\d+");
     return new ShownOutput(step.shown().lines(), variables, List.of());
   }
 }

@@ -7,6 +7,7 @@ import conclave.cli.common.StandardOutput;
 import conclave.cli.common.Tty;
 import conclave.client.ClientOptions;
 import conclave.launch.LaunchException;
+import conclave.launch.demo.Backlog;
 import conclave.launch.ensemble.EnsembleLayout;
 import conclave.launch.ensemble.RunningEnsemble;
 import conclave.server.ExitCode;
@@ -31,13 +32,14 @@ import picocli.CommandLine.Command;
           + "application that uses znodes and etcd's keys. All figures are measured in this run. "
           + "At the end, it removes the servers and the folder.",
       "",
-      "Without a terminal, it plays kill leader, flood and oops once, undoes the deletion, "
+      "Without a terminal, it plays kill leader, flood, fill and oops once, undoes the deletion, "
           + "and ends."
     },
     footer = {
       "@|bold While it runs, type:|@",
       "  kill leader  kill the leader, count the writes, and start it again",
       "  flood        let a noisy client write as fast as it can, for up to 5 s",
+      "  fill         let a queue grow until the tree is full, and count the refusals",
       "  oops         delete the configuration, and show how to bring it back",
       "  quit         end the demo, as Ctrl-C does",
       "It also takes the words of \"conclave ensemble\", such as status and drain N.",
@@ -105,7 +107,7 @@ public final class DemoCommand implements Callable<Integer> {
     EnsembleLayout layout =
         EnsembleLayout.open(folder, new EnsembleLayout.Wish(3, null, null, false));
     for (EnsembleLayout.Member member : layout.members()) {
-      enablePurging(member.config());
+      configure(member.config());
     }
     ensemble =
         new RunningEnsemble(
@@ -113,10 +115,11 @@ public final class DemoCommand implements Callable<Integer> {
     return ensemble;
   }
 
-  /** The application logs a few megabytes a minute, for as long as the demo is left running. */
-  private static void enablePurging(Path config) throws CommandFailure {
+  private static void configure(Path config) throws CommandFailure {
+    // The application logs a few megabytes a minute, for as long as the demo is left running.
+    String lines = "autopurge.purgeInterval=1\nmaxTreeBytes=" + Backlog.TREE_BYTES + "\n";
     try {
-      Files.writeString(config, "autopurge.purgeInterval=1\n", StandardOpenOption.APPEND);
+      Files.writeString(config, lines, StandardOpenOption.APPEND);
     } catch (IOException e) {
       throw new CommandFailure(
           ExitCode.DATA_DIRECTORY, config + " can't be written: " + e + ".", e);

@@ -6,6 +6,7 @@ import static conclave.admin.text.Amounts.number;
 
 import conclave.admin.activity.HotPath;
 import conclave.admin.keys.KeyException;
+import conclave.admin.text.Sizes;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.Program;
@@ -17,6 +18,7 @@ import conclave.history.Changes;
 import conclave.history.HistoryException;
 import conclave.history.LastChange;
 import conclave.launch.LaunchException;
+import conclave.launch.demo.Backlog;
 import conclave.launch.demo.Count;
 import conclave.launch.demo.Flood;
 import conclave.launch.demo.Shop;
@@ -41,12 +43,14 @@ import java.util.stream.Collectors;
 
 /** The demo's steps. Each prints what it has measured, and fails if its check does. */
 final class DemoSteps {
-  static final List<String> WORDS = List.of("kill leader", "flood", "oops");
+  static final List<String> WORDS = List.of("kill leader", "flood", "fill", "oops");
 
   private static final Duration FLOOD = Duration.ofSeconds(5);
   private static final Duration CALM = Duration.ofSeconds(1);
   private static final Duration LONGEST_WAIT = Duration.ofMinutes(2);
   private static final long POLL_MS = 100;
+  private static final int FULL_ROUNDS = 20;
+  private static final int MESSAGE_BYTES = 1_000;
 
   private final Program program;
   private final RunningEnsemble ensemble;
@@ -87,6 +91,7 @@ final class DemoSteps {
       switch (word) {
         case "kill leader" -> killLeader();
         case "flood" -> flood();
+        case "fill" -> fill();
         default -> oops();
       }
     } catch (ConclaveException | KeyException | CompletionException | IOException e) {
@@ -170,6 +175,34 @@ final class DemoSteps {
         "conclave top doesn't name the sender");
     out.printf("\"conclave top hot\" names the sender: %s.%n", shares.get(0).client().name());
     look("the flood", "#/traffic");
+  }
+
+  private void fill() throws CommandFailure, InterruptedException {
+    out.printf(
+        "The queue %s has no consumer, and fills the tree's %s.%n",
+        Backlog.PATH, Sizes.text(Backlog.TREE_BYTES));
+    try (Backlog queue = new Backlog(ensemble.target())) {
+      check(queue.fill(), "the servers don't refuse the queue");
+      long writes = shop.writes();
+      long failures = shop.failures();
+      for (int i = 0; i < FULL_ROUNDS; i++) {
+        queue.offer(MESSAGE_BYTES);
+        shop.storeInvoice(MESSAGE_BYTES);
+        Thread.sleep(POLL_MS);
+      }
+      long failed = shop.failures() - failures;
+      out.printf(
+          "The servers have accepted %s, and refused %s.%n",
+          counted(queue.messages(), "message"), number(queue.refusals()));
+      out.printf(
+          "In the full tree, the shop has stored %s and made %s, with %s.%n",
+          counted(FULL_ROUNDS, "new invoice"),
+          counted(shop.writes() - writes, "other write"),
+          counted(failed, "failure"));
+      check(failed == 0, "the shop has had failures beside the full queue");
+    }
+    out.println("Deleted the queue, so the tree has space again.");
+    look("the refusals", "#/traffic?by=failures");
   }
 
   private void oops() throws CommandFailure, InterruptedException {

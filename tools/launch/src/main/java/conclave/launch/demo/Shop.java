@@ -172,6 +172,12 @@ public final class Shop {
     }
   }
 
+  /** Adds a znode. Unlike the counters, it needs more memory, which a full tree could refuse. */
+  public void storeInvoice(int bytes) {
+    deploy.createWithParents(
+        "/shop/invoices/invoice-", new byte[bytes], CreateMode.PERSISTENT_SEQUENTIAL);
+  }
+
   /** Returns the stored settings; none after their deletion. */
   public Map<String, String> settings() {
     deploy.sync(CONFIG);
