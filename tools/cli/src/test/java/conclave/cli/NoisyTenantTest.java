@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,7 +97,17 @@ class NoisyTenantTest {
   }
 
   private void start(String... settings) {
-    ensemble = TestEnsemble.start(3, settings);
+    ensemble =
+        TestEnsemble.start(
+            3,
+            Stream.concat(
+                    Stream.of(settings),
+                    Stream.of(
+                        "skipACL=yes",
+                        "reconfigEnabled=true",
+                        "admin.enableServer=true",
+                        "admin.serverPort=0"))
+                .toArray(String[]::new));
     opened.add(ensemble);
     ensemble.etcdEndpoints();
     member = ensemble.followers().getFirst();
@@ -214,7 +225,7 @@ class NoisyTenantTest {
 
   @Test
   void tenantAtAllItsLimitsDisturbsNoOther() throws Exception {
-    start("skipACL=yes", "reconfigEnabled=true", "maxClientCnxns=0");
+    start();
     Path file =
         Files.writeString(
             dir.resolve("tenants.yaml"),
@@ -261,13 +272,13 @@ class NoisyTenantTest {
     Await.until(
         "the limits apply",
         () ->
-            run("tenant", "list", "--server", ensemble.connectString())
+            run("tenant", "list", "--server", ensemble.connectString(member))
                 .matches("(?s).*billing +sessions +1 .*"));
   }
 
   @Test
   void fullTreeWithoutTenantsStopsOnlyTheQueue() throws Exception {
-    start("skipACL=yes", "reconfigEnabled=true", "maxClientCnxns=0", "maxTreeBytes=20000000");
+    start("maxTreeBytes=20000000");
     try (ConclaveClient client = ConclaveClient.connect(ensemble.connectString()).join()) {
       client.blocking().ensurePath(QUEUE);
       client

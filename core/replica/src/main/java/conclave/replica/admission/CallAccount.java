@@ -1,19 +1,21 @@
 package conclave.replica.admission;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** One user of one connection to etcd's port, and its tenant. Belongs to the event loop. */
 public final class CallAccount {
+  /** Bounds the memory of a connection. */
+  private static final int MAX_KEY_BYTES = 512;
+
   private final CallAdmission admission;
   private final String address;
   private final String user;
   private Tenant tenant;
   private int watchers;
 
-  /** The tenant of the first key that the client has used, if it has one. */
-  private @Nullable String ofKey;
-
-  private boolean hasUsedKey;
+  /** The first key that the client has used since tenants have prefixes. */
+  private byte @Nullable [] firstKey;
 
   CallAccount(CallAdmission admission, String address, String user) {
     this.admission = admission;
@@ -23,9 +25,10 @@ public final class CallAccount {
   }
 
   private Tenant connect() {
+    TenantRules rules = admission.tenants.rules();
+    String ofKey = firstKey == null ? null : rules.quotas().tenantOfKey(firstKey);
     return admission.tenants.connected(
-        admission.tenants.rules().nameOfEtcdClient(address, user, ofKey),
-        admission.loop().nowNanos());
+        rules.nameOfEtcdClient(address, user, ofKey), admission.loop().nowNanos());
   }
 
   Tenant tenant() {
@@ -34,23 +37,16 @@ public final class CallAccount {
 
   /** Whether the tenant may depend on the next key, which {@link #usesKey} should report. */
   public boolean awaitsKey() {
-    return !hasUsedKey && !admission.tenants.rules().quotas().tenantsByPrefix().isEmpty();
+    return firstKey == null && !admission.tenants.rules().quotas().tenantsByPrefix().isEmpty();
   }
 
   public void usesKey(byte[] key) {
-    hasUsedKey = true;
-    String found = admission.tenants.rules().quotas().tenantOfKey(key);
-    ofKey = found == null ? ofKey : found;
+    firstKey = Arrays.copyOf(key, Math.min(key.length, MAX_KEY_BYTES));
     updateTenant();
   }
 
-  /** The next key may belong to a new tenant. */
-  void quotasChanged() {
-    hasUsedKey = false;
-    updateTenant();
-  }
-
-  private void updateTenant() {
+  /** The quotas or the first key have changed, and with them possibly the tenant. */
+  void updateTenant() {
     Tenant before = tenant;
     tenant = connect();
     tenant.addKeyWatchers(watchers);

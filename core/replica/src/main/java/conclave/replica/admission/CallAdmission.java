@@ -68,7 +68,7 @@ public final class CallAdmission {
     if (current != quotas) {
       quotas = current;
       tenants.updateQuotas(current, AuthSchemes.DEFAULT);
-      accounts.forEach(CallAccount::quotasChanged);
+      accounts.forEach(CallAccount::updateTenant);
     }
   }
 

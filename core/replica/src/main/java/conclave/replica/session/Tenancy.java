@@ -1,11 +1,11 @@
 package conclave.replica.session;
 
 import conclave.protocol.Extensions;
+import conclave.protocol.Paths;
 import conclave.protocol.Request;
 import conclave.replica.Submission;
 import conclave.replica.admission.Tenant;
 import conclave.replica.admission.TenantRules;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +17,9 @@ final class Tenancy {
   /** ClickHouse may read this outside of its chroot when it connects. */
   private static final String AVAILABILITY_ZONE = "/keeper/availability_zone";
 
+  /** Bounds the memory of a connection. */
+  private static final int MAX_PATH_LENGTH = 512;
+
   private final ClientSession session;
   private final SessionLoop loop;
   private Tenant tenant;
@@ -24,11 +27,11 @@ final class Tenancy {
   /** The rules that {@link #tenant} was found by; null if it must be found again. */
   private @Nullable TenantRules rules;
 
-  /** The limited path that the client uses, or "" for none; null if unknown. */
-  private @Nullable String place;
+  /** The first path that shows which application the client is, or one that doesn't show it yet. */
+  private String firstPath = Paths.ROOT;
 
-  /** The rules that {@link #place} was found by. */
-  private @Nullable TenantRules rulesOfPlace;
+  /** The limited path that contains it, or "" for none; null while it doesn't show that. */
+  private @Nullable String place;
 
   /**
    * The rules under which this connection has created its session, until that session writes. So
@@ -82,30 +85,18 @@ final class Tenancy {
     update();
   }
 
-  /** Learns from a request which path the client uses. Another one counts after a change. */
-  @SuppressWarnings("ReferenceEquality") // the rules are replaced when they change
+  /** Learns from a request which path the client uses, unless that is known. */
   void learnPlace(Request request) {
-    if (rulesOfPlace == loop.rules()) {
-      return;
-    }
-    // A client stays with its tenant, whatever else it reads.
-    boolean stays = place != null && !place.isEmpty() && place.equals(loop.rules().placeOf(place));
-    String found = stays ? place : placeOf(request);
-    if (found != null) {
-      rulesOfPlace = loop.rules();
-      rules = found.equals(Objects.requireNonNullElse(place, "")) ? rules : null;
-      place = found;
+    if (place == null
+        && !request.parts().isEmpty()
+        && request.parts().getFirst() instanceof Request.OfPath of
+        && !Extensions.isAnnouncement(of.path())
+        && !of.path().equals(AVAILABILITY_ZONE)) {
+      firstPath = of.path().substring(0, Math.min(of.path().length(), MAX_PATH_LENGTH));
+      place = loop.rules().placeOf(firstPath);
+      rules = place == null || place.isEmpty() ? rules : null;
       update();
     }
-  }
-
-  private @Nullable String placeOf(Request request) {
-    return !request.parts().isEmpty()
-            && request.parts().getFirst() instanceof Request.OfPath of
-            && !Extensions.isAnnouncement(of.path())
-            && !of.path().equals(AVAILABILITY_ZONE)
-        ? loop.rules().placeOf(of.path())
-        : null;
   }
 
   /** Whether the session is ending, because its tenant has too many. */
@@ -170,6 +161,7 @@ final class Tenancy {
       return;
     }
     rules = loop.rules();
+    place = place == null ? null : rules.placeOf(firstPath);
     Tenant before = tenant;
     tenant = loop.tenants().connected(rules.nameOf(session.ids(), place), loop.nowNanos());
     String refusal =

@@ -564,6 +564,28 @@ class ClientSessionTest {
   }
 
   @Test
+  void onlyTheFirstPathCountsAlsoAfterAChange() {
+    open();
+    session.request(1, new Request.Exists("/svc/b/x", false), 0);
+    limit("/svc/a", new ClientQuota(10, -1, -1, -1));
+    session.request(2, new Request.Exists("/svc/a", false), 0);
+    assertThat(session.tenantKey()).isEqualTo("127.0.0.1");
+
+    limit("/svc/b", new ClientQuota(10, -1, -1, -1));
+    assertThat(session.tenantKey()).isEqualTo("/svc/b");
+  }
+
+  @Test
+  void ancestorOfANewTenantLetsTheNextPathDecide() {
+    open();
+    session.request(1, new Request.Exists("/svc", false), 0);
+    limit("/svc/a", new ClientQuota(10, -1, -1, -1));
+    session.request(2, new Request.Exists("/svc/a/x", false), 0);
+
+    assertThat(session.tenantKey()).isEqualTo("/svc/a");
+  }
+
+  @Test
   void newLimitEndsNoSessionThatExists() {
     List<ClientSession> all = new ArrayList<>();
     for (int i = 0; i < 3; i++) {

@@ -30,8 +30,7 @@ public record TenantStore(TreeSession session) {
 
   /**
    * Keeps a tool's session out of the tenants whose paths it reads next. Servers assign a client by
-   * its first path, again after each change of a limit, and a tenant's limits would slow the tool.
-   * Doesn't block.
+   * the first path of its connection, and a tenant's limits would slow the tool. Doesn't block.
    */
   public static void stayOutsideTenants(ConclaveClient client) {
     var unused = client.exists("/conclave-no-tenant");

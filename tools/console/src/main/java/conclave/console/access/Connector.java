@@ -3,11 +3,13 @@ package conclave.console.access;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import conclave.admin.connection.Target;
+import conclave.admin.tenant.TenantStore;
 import conclave.client.ClientOptions;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.client.ConnectionLostException;
 import conclave.client.SaslOptions;
+import conclave.client.SessionState;
 import conclave.console.access.Credentials.Account;
 import conclave.console.access.Credentials.Scheme;
 import conclave.console.web.Kind;
@@ -64,6 +66,12 @@ final class Connector {
           if (failure != null) {
             throw explain(failure);
           }
+          TenantStore.stayOutsideTenants(client);
+          client.onSession(event -> {
+            if (event.state() == SessionState.CONNECTED) {
+              TenantStore.stayOutsideTenants(client);
+            }
+          });
           return new GuardedClient(
               client, backend, protections, () -> identify(client, credentials));
         });

@@ -1,7 +1,6 @@
 package conclave.console.access;
 
 import conclave.admin.connection.Target;
-import conclave.admin.tenant.TenantStore;
 import conclave.console.web.Call;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
@@ -63,7 +62,6 @@ public record Overseers(Visitors visitors, Predicate<Call> isEtcdRoot) {
             .anyMatch(protections::contains)) {
       return false;
     }
-    TenantStore.stayOutsideTenants(client.unguarded());
     var checks =
         client.firstPage(Paths.ROOT, Limits.PAGE_ITEMS).join().names().stream()
             .map(name -> isOpenIfExists(client, Paths.child(Paths.ROOT, name)))
