@@ -4,7 +4,7 @@
 
 commands=' demo server etcd container ensemble init cert status health top du report console member failover simulate'
 commands+=' get cat set create ls stat delete rm rmr copy key shell lock elect barrier nameservice backup restore'
-commands+=' recover history undo log snapshot purge reset-member completion generate-pages bench '
+commands+=' tenant recover history undo log snapshot purge reset-member completion generate-pages bench '
 
 # The options that may come before the command and take a value, which may look like a command.
 options_with_value=' -S --server --profile --auth --auth-file --cacert --cert --cert-key --jaas '
