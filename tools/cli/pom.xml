@@ -28,6 +28,9 @@
     <dependency><groupId>conclave</groupId><artifactId>conclave-simulator</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline-reader</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline-terminal</artifactId></dependency>
+    <!-- BoringSSL for the server's ports. -->
+    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-x86_64</classifier><scope>runtime</scope><exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope><exclusions><exclusion><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
@@ -106,7 +109,7 @@
                 <goals><goal>unpack-dependencies</goal></goals>
                 <configuration>
                   <outputDirectory>${dist.directory}/lib/native</outputDirectory>
-                  <includeArtifactIds>netty-transport-native-epoll,snappy-java</includeArtifactIds>
+                  <includeArtifactIds>netty-transport-native-epoll,netty-tcnative-boringssl-static,snappy-java</includeArtifactIds>
                   <includes>META-INF/native/*.so,**/Linux/x86_64/*.so,**/Linux/aarch64/*.so</includes>
                   <overWriteReleases>true</overWriteReleases>
                 </configuration>

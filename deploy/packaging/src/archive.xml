@@ -98,6 +98,7 @@
       <scope>runtime</scope>
       <includes>
         <include>io.netty:netty-transport-native-epoll</include>
+        <include>io.netty:netty-tcnative-boringssl-static</include>
         <include>org.xerial.snappy:snappy-java</include>
       </includes>
       <unpack>true</unpack>

@@ -59,6 +59,11 @@
         copyright="Microsoft Corporation" source="https://github.com/AzureAD/microsoft-authentication-library-for-java"/>
   <work name="Netty, with its native libraries" is="io.netty:*" license="Apache-2.0" text="netty.txt"
         copyright="The Netty Project; The Apache Software Foundation; Twitter, Inc." source="https://github.com/netty/netty"/>
+  <work name="BoringSSL" in="io.netty:netty-tcnative-boringssl-static" license="Apache-2.0"
+        purl="pkg:github/google/boringssl@0226f30467f540a3f62ef48d453f93927da199b6"
+        copyright="The BoringSSL Authors; The OpenSSL Project Authors" source="https://github.com/google/boringssl"/>
+  <work name="Apache Portable Runtime" in="io.netty:netty-tcnative-boringssl-static" purl="pkg:github/apache/apr@1.7.6"
+        license="Apache-2.0" copyright="The Apache Software Foundation" source="https://apr.apache.org"/>
   <work name="Webbit" in="io.netty:netty-codec-http" license="BSD-3-Clause"
         copyright="2011 Joe Walnes, Aslak Hellesøy and contributors" source="https://github.com/joewalnes/webbit"/>
   <work name="jbzip2, libdivsufsort and jfastlz" in="io.netty:netty-codec-compression" license="MIT"

@@ -40,7 +40,10 @@ import org.jspecify.annotations.Nullable;
  * stores nothing itself.
  */
 public final class EtcdServer implements AutoCloseable {
-  /** Creates the handler for a connection with TLS, for example from Netty's context. */
+  /**
+   * Creates the handler for a connection with TLS. It must negotiate {@link HttpPort#ALPN}, except
+   * at a port for metrics.
+   */
   public interface TlsHandlers {
     SslHandler newHandler(ByteBufAllocator allocator, InetSocketAddress client);
   }

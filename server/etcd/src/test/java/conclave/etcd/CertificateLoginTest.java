@@ -9,10 +9,12 @@ import conclave.etcd.snapshot.EtcdSnapshotReader;
 import conclave.harness.Command;
 import conclave.harness.Etcdctl;
 import conclave.harness.Http;
+import conclave.http.HttpPort;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -117,6 +119,7 @@ class CertificateLoginTest {
         SslContextBuilder.forServer(certificate("nameless").toFile(), key("nameless").toFile())
             .trustManager(trusted().toFile())
             .clientAuth(ClientAuth.REQUIRE)
+            .applicationProtocolConfig(HttpPort.ALPN)
             .build();
     try (TestServer server = TestServer.conclave(new MemoryKeyspace(), EtcdOptions.DEFAULT, tls)) {
       checkUsers(server);
@@ -130,6 +133,7 @@ class CertificateLoginTest {
     JdkSslContext tls =
         (JdkSslContext)
             SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
                 .keyManager(certificate(name).toFile(), key(name).toFile())
                 .trustManager(trusted().toFile())
                 .build();

@@ -10,6 +10,7 @@ import conclave.etcd.wire.RangeRequest;
 import conclave.etcd.wire.RangeResponse;
 import conclave.harness.Certificates;
 import conclave.harness.Http;
+import conclave.http.HttpPort;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -57,6 +58,7 @@ class TlsTest {
         SslContextBuilder.forServer(keys)
             .trustManager(trust)
             .clientAuth(ClientAuth.REQUIRE)
+            .applicationProtocolConfig(HttpPort.ALPN)
             .build();
     return TestServer.conclave(new MemoryKeyspace(), EtcdOptions.DEFAULT, tls);
   }

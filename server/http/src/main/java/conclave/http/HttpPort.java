@@ -12,6 +12,8 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpObjectDecoder;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.flow.FlowControlHandler;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -24,10 +26,21 @@ import org.jspecify.annotations.Nullable;
 
 /** A port that serves {@link Routes} over HTTP/1.1, within {@link HttpLimits}. */
 public final class HttpPort implements AutoCloseable {
+  /** Prefers HTTP/2, as etcd does: a proxy that offers both versions needs it for gRPC. */
+  public static final ApplicationProtocolConfig ALPN =
+      new ApplicationProtocolConfig(
+          ApplicationProtocolConfig.Protocol.ALPN,
+          ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+          ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+          ApplicationProtocolNames.HTTP_2,
+          ApplicationProtocolNames.HTTP_1_1);
 
   /** Creates the handler that encrypts a connection. */
   public interface Tls {
-    /** On a port with {@link Http2}, the result must be an {@code SslHandler}. */
+    /**
+     * On a port with {@link Http2}, the result must be an {@code SslHandler} that negotiates {@link
+     * #ALPN}.
+     */
     ChannelHandler newHandler(ByteBufAllocator allocator, InetSocketAddress client);
   }
 

@@ -13,7 +13,6 @@ import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +26,7 @@ final class ProtocolChoice {
   private final Runnable serveHttp1;
   private final HttpPort.Http2 http2;
   private final InetAddress client;
-  private volatile boolean offersHttp1;
+  private boolean offersHttp1;
 
   ProtocolChoice(Runnable serveHttp1, HttpPort.Http2 http2, InetAddress client) {
     this.client = client;
@@ -42,18 +41,8 @@ final class ProtocolChoice {
     if (encryption == null) {
       pipeline.addLast(new Detector());
     } else {
-      SSLEngine engine = ((SslHandler) encryption).engine();
-      engine.setHandshakeApplicationProtocolSelector((same, offered) -> choose(offered));
-      pipeline.addLast(encryption, new Negotiated());
+      pipeline.addLast(new Offer(), encryption, new Negotiated());
     }
-  }
-
-  /** Prefers HTTP/2, as etcd does: a proxy that offers both needs it for gRPC. */
-  private String choose(List<String> offered) {
-    offersHttp1 = offered.contains(ApplicationProtocolNames.HTTP_1_1);
-    return offered.contains(ApplicationProtocolNames.HTTP_2)
-        ? ApplicationProtocolNames.HTTP_2
-        : offersHttp1 ? ApplicationProtocolNames.HTTP_1_1 : "";
   }
 
   private void serve(ChannelPipeline pipeline, boolean isHttp2, @Nullable SslHandler tls) {
@@ -66,6 +55,28 @@ final class ProtocolChoice {
     }
   }
 
+  /** Searches the client's first TLS record, because BoringSSL reports only what it has chosen. */
+  private final class Offer extends ByteToMessageDecoder {
+    private static final int HANDSHAKE_RECORD = 22;
+    private static final int HEADER_BYTES = 5;
+
+    /** The entry in the list of ALPN, with its length. */
+    private static final String HTTP_1 = "\10" + ApplicationProtocolNames.HTTP_1_1;
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+      int start = in.readerIndex();
+      if (in.getByte(start) == HANDSHAKE_RECORD) {
+        if (in.readableBytes() < HEADER_BYTES
+            || in.readableBytes() < HEADER_BYTES + in.getUnsignedShort(start + 3)) {
+          return;
+        }
+        offersHttp1 = in.toString(StandardCharsets.ISO_8859_1).contains(HTTP_1);
+      }
+      context.pipeline().remove(this);
+    }
+  }
+
   /** With TLS, the handshake has chosen the protocol. */
   private final class Negotiated extends ApplicationProtocolNegotiationHandler {
     Negotiated() {
@@ -73,12 +84,10 @@ final class ProtocolChoice {
     }
 
     @Override
-    protected void configurePipeline(ChannelHandlerContext context, String unknown) {
-      // Netty knows the protocol only if it has configured the engine.
-      SSLEngine engine = context.pipeline().get(SslHandler.class).engine();
+    protected void configurePipeline(ChannelHandlerContext context, String protocol) {
       serve(
           context.pipeline(),
-          ApplicationProtocolNames.HTTP_2.equals(engine.getApplicationProtocol()),
+          ApplicationProtocolNames.HTTP_2.equals(protocol),
           context.pipeline().get(SslHandler.class));
     }
 

@@ -135,6 +135,23 @@ public final class ConclaveServer implements AutoCloseable {
     Disk disk = new PinnedDisk(files);
     // First everything that can fail without changing the disk.
     ClientTls tls = TlsPort.CLIENTS.settings(config) != null ? ClientTls.forClients(config) : null;
+    try {
+      return start(config, fatalErrors, disk, assessment, tls);
+    } catch (IOException | RuntimeException e) {
+      if (tls != null) {
+        tls.close();
+      }
+      throw e;
+    }
+  }
+
+  private static ConclaveServer start(
+      ServerConfig config,
+      FatalErrorHandler fatalErrors,
+      Disk disk,
+      Supplier<Assessment> assessment,
+      @Nullable ClientTls tls)
+      throws IOException {
     SaslLogin sasl = SaslLogin.open(config.security());
     Storage storage =
         Storage.openForStart(
@@ -142,7 +159,6 @@ public final class ConclaveServer implements AutoCloseable {
             new WatchedDisk(disk),
             ServerFiles.retainedSnapshots(config));
     try {
-
       return new ConclaveServer(config, fatalErrors, tls, sasl, storage, disk, assessment);
     } catch (IOException | RuntimeException e) {
       storage.close();

@@ -185,7 +185,7 @@ final class HttpPorts implements AutoCloseable {
     if (stores == null) {
       return null;
     }
-    ClientTls tls = ClientTls.forOperators(stores, view::config);
+    ClientTls tls = ClientTls.forOperators("the AdminServer", stores, view::config);
     checks.accept(tls);
     closers.push(tls::close);
     adminTls = tls;

@@ -92,7 +92,7 @@ final class ClientCommand implements Callable<Integer> {
     List<Implementation> needed = new ArrayList<>(List.of(Implementation.CONCLAVE));
     needed.addAll(implementations());
     LaunchOptions options = peers.launchOptions(needed);
-    Run run = new Run(peers, options, quick);
+    Run run = new Run(peers, new Launcher(options), quick);
     boolean complete = runAll(options, run);
     run.report().compareWithZooKeeper();
     if (quick) {

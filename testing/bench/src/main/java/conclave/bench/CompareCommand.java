@@ -29,6 +29,7 @@ import conclave.bench.scenario.Size;
 import conclave.bench.servers.EtcdProgram;
 import conclave.bench.servers.Implementation;
 import conclave.bench.servers.LaunchOptions;
+import conclave.bench.servers.Launcher;
 import conclave.bench.starved.Row;
 import conclave.bench.starved.StarvedScenario;
 import java.io.IOException;
@@ -92,6 +93,10 @@ final class CompareCommand implements Callable<Integer> {
       return name().toLowerCase(Locale.ROOT);
     }
   }
+
+  private static final Set<Choice> WITH_TLS =
+      EnumSet.of(
+          Choice.GET, Choice.SET, Choice.CREATE, Choice.MULTI, Choice.ELECTION, Choice.EVERYDAY);
 
   enum Servers {
     BOTH,
@@ -163,6 +168,13 @@ final class CompareCommand implements Callable<Integer> {
               + " SESSIONS: 0.375; for UNLIMITED: 0)")
   private @Nullable Double cores;
 
+  @Option(
+      names = "--tls",
+      description =
+          "use TLS with certificates (RSA 2048) for the load and between members. Scenarios: GET,"
+              + " SET, CREATE, MULTI, ELECTION, EVERYDAY; with --etcd also WATCH and --kubernetes")
+  private boolean tls;
+
   @Option(names = "--soak", description = "also hold 10,000 idle sessions for five minutes")
   private boolean soak;
 
@@ -193,9 +205,14 @@ final class CompareCommand implements Callable<Integer> {
     if (kubernetes && (!etcd || soak || !only.isEmpty())) {
       throw peers.wrong("--kubernetes requires --etcd, and has no other scenarios");
     }
+    checkTls();
     Comparison comparison = comparison();
     String etcdVersion = describeEtcd();
-    Run run = new Run(peers, comparison.options(), quick);
+    Launcher launcher = new Launcher(comparison.options());
+    Run run = new Run(peers, tls ? launcher.withTlsForAll() : launcher, quick);
+    if (tls) {
+      System.out.println("All connections of the load and between members use TLS.");
+    }
     if (etcdVersion != null) {
       System.out.println(etcdVersion);
     }
@@ -208,6 +225,14 @@ final class CompareCommand implements Callable<Integer> {
       System.out.println("Quick run with less time and data: the results aren't meaningful.");
     }
     return run.finish(complete);
+  }
+
+  private void checkTls() {
+    for (Choice choice : soak ? List.of(Choice.SOAK) : only) {
+      if (tls && !WITH_TLS.contains(choice) && !(etcd && choice == Choice.WATCH)) {
+        throw peers.wrong(choice + " is not available with --tls");
+      }
+    }
   }
 
   /**
@@ -286,6 +311,7 @@ final class CompareCommand implements Callable<Integer> {
         new StarvedScenario(
             rows.isEmpty() ? List.of(Row.values()) : rows,
             cores,
+            StarvedScenario.HERD,
             peers.measured(Duration.ofSeconds(quick ? 5 : 20)));
     return new Comparison(
         Map.of("starved", scenario),
@@ -461,6 +487,9 @@ final class CompareCommand implements Callable<Integer> {
             Choice.EVERYDAY,
             Choice.STARVED,
             Choice.LARGE));
+    if (tls) {
+      chosen.retainAll(WITH_TLS);
+    }
     if (!only.isEmpty()) {
       chosen = EnumSet.copyOf(only);
     }

@@ -6,7 +6,6 @@ import conclave.bench.results.Results;
 import conclave.bench.scenario.Bench;
 import conclave.bench.scenario.Settings;
 import conclave.bench.servers.Implementation;
-import conclave.bench.servers.LaunchOptions;
 import conclave.bench.servers.Launcher;
 import conclave.harness.Directories;
 import java.io.IOException;
@@ -24,9 +23,9 @@ final class Run {
   private final Results results;
 
   /** Creates the directory, and reports the machine. */
-  Run(PeerOptions peers, LaunchOptions options, boolean quick) throws IOException {
+  Run(PeerOptions peers, Launcher launcher, boolean quick) throws IOException {
     this.peers = peers;
-    this.launcher = new Launcher(options);
+    this.launcher = launcher;
     this.settings = peers.adjust(quick ? Settings.quick() : Settings.full());
     this.home = peers.freshHome().toAbsolutePath();
     this.results =

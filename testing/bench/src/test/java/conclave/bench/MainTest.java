@@ -58,6 +58,12 @@ final class MainTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"--only starved", "--only get,watch", "--etcd --only large", "--soak"})
+  void scenariosWithoutTlsRefuseIt(String options) {
+    assertThat(Main.execute(("compare --tls " + options).split(" "))).isEqualTo(2);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"--work-dir", "--json", "--java-home"})
   void aMissingDirectoryIsAWrongArgument(String option) {
     assertThat(Main.execute("compare", "--server", "conclave", option, "/nowhere/a")).isEqualTo(2);

@@ -131,10 +131,16 @@ class CertificateKindsTest {
     return listener.port();
   }
 
-  @ParameterizedTest(name = "lists: {0}, tickets: {1}")
-  @CsvSource({"true, true", "true, false", "false, true"})
-  void everyPortOfAMemberDoesWhatTheReportSays(boolean hasLists, boolean hasTickets)
-      throws Exception {
+  @ParameterizedTest(name = "lists: {0}, tickets: {1}, provider: {2}")
+  @CsvSource({
+    "true, true, auto",
+    "true, false, auto",
+    "false, true, auto",
+    "true, true, JDK",
+    "true, false, JDK"
+  })
+  void everyPortOfAMemberDoesWhatTheReportSays(
+      boolean hasLists, boolean hasTickets, String provider) throws Exception {
     Files.writeString(Files.createDirectory(dir.resolve("data")).resolve("myid"), "1");
     Files.writeString(
         dir.resolve("zoo.cfg"),
@@ -175,7 +181,10 @@ class CertificateKindsTest {
                 hasLists ? "ssl.allowedNames=dns:listed\nssl.quorum.allowedNames=dns:listed" : ""));
     start(
         Command.of(
-            Jvm.conclave("-Djdk.tls.server.enableSessionTicketExtension=" + hasTickets),
+            Jvm.conclave(
+                "-Djdk.tls.server.enableSessionTicketExtension=" + hasTickets,
+                "-Dzookeeper.ssl.sslProvider=" + provider,
+                "-Dzookeeper.ssl.quorum.sslProvider=" + provider),
             "server",
             "zoo.cfg"));
     Target admin = target("secureClientPort");

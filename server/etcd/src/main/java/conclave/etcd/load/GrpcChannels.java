@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
@@ -15,10 +16,23 @@ import java.util.function.BooleanSupplier;
 public final class GrpcChannels implements Closeable {
   private static final long PATIENCE_MS = 60_000;
 
+  /** Prepares a new socket, which still blocks, for example by a TLS handshake. */
+  public interface Transport {
+    ByteChannel over(SocketChannel socket, InetSocketAddress server) throws IOException;
+  }
+
+  private record Connection(GrpcChannel channel, ByteChannel bytes) {}
+
+  private final Transport transport;
   private final Selector selector;
   private final List<GrpcChannel> channels = new ArrayList<>();
 
   public GrpcChannels() throws IOException {
+    this((socket, server) -> socket);
+  }
+
+  public GrpcChannels(Transport transport) throws IOException {
+    this.transport = transport;
     selector = Selector.open();
   }
 
@@ -26,8 +40,11 @@ public final class GrpcChannels implements Closeable {
       throws IOException {
     SocketChannel socket = SocketChannel.open(server);
     socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
-    GrpcChannel channel = new GrpcChannel(socket::write, method, listener);
-    socket.configureBlocking(false).register(selector, SelectionKey.OP_READ, channel);
+    ByteChannel bytes = transport.over(socket, server);
+    GrpcChannel channel = new GrpcChannel(bytes::write, method, listener);
+    socket
+        .configureBlocking(false)
+        .register(selector, SelectionKey.OP_READ, new Connection(channel, bytes));
     channels.add(channel);
     return channel;
   }
@@ -56,7 +73,8 @@ public final class GrpcChannels implements Closeable {
   public boolean read(long timeoutMs) throws IOException {
     boolean isReady = selector.select(timeoutMs) > 0;
     for (SelectionKey ready : selector.selectedKeys()) {
-      ((GrpcChannel) ready.attachment()).read(((SocketChannel) ready.channel())::read);
+      Connection connection = (Connection) ready.attachment();
+      connection.channel().read(connection.bytes()::read);
     }
     selector.selectedKeys().clear();
     return isReady;

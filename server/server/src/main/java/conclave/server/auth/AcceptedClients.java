@@ -1,15 +1,18 @@
 package conclave.server.auth;
 
+import conclave.http.HttpPort;
 import conclave.server.config.ServerConfig.ClientAuth;
 import conclave.server.config.ServerConfig.Tls;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
+import java.net.InetSocketAddress;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
@@ -19,21 +22,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * The accepting side of a port for clients, with the authorities from which it was built.
  *
+ * @param http2Side also offers HTTP/2 by ALPN; null if no port needs that
  * @param clients the certificates in {@code ssl.trustStore}
  * @param members the further ones in {@code ssl.quorum.trustStore}, if members are admitted
  */
-record AcceptedClients(TlsSide side, List<X509Certificate> clients, List<X509Certificate> members) {
+record AcceptedClients(
+    TlsSide side,
+    @Nullable TlsSide http2Side,
+    List<X509Certificate> clients,
+    List<X509Certificate> members) {
 
   /**
    * @param ensemble null outside a server
    * @param trustsMembers whether members may connect with certificates of their own authority
+   * @param hasHttp2 whether one of the ports serves HTTP/2
    */
   static AcceptedClients create(
       Tls tls,
       TlsMaterial material,
       @Nullable HostCheck hosts,
       @Nullable MemberCertificates ensemble,
-      boolean trustsMembers)
+      boolean trustsMembers,
+      boolean hasHttp2)
       throws TlsException {
     Set<X509Certificate> own = ownCertificates(tls, material);
     KeyStore clients = material.trusted(tls.trustStore());
@@ -44,7 +54,10 @@ record AcceptedClients(TlsSide side, List<X509Certificate> clients, List<X509Cer
           new CertificateRules(
               clientsTrust, tls.allowedNames(), chain -> own.contains(chain.get(0)));
       return new AcceptedClients(
-          TlsContext.accepting(tls, material, rules, hosts), List.of(), List.of());
+          TlsContext.accepting(tls, material, rules, hosts),
+          hasHttp2 ? TlsContext.accepting(tls, material, rules, hosts, HttpPort.ALPN) : null,
+          List.of(),
+          List.of());
     }
     KeyStore members = material.trusted(quorum.trustStore());
     X509ExtendedTrustManager membersTrust = TlsContext.offlineTrust(members);
@@ -70,6 +83,7 @@ record AcceptedClients(TlsSide side, List<X509Certificate> clients, List<X509Cer
     // With a shared authority, no handshake needs a further verification of signatures.
     return new AcceptedClients(
         TlsContext.accepting(tls, material, rules, hosts),
+        hasHttp2 ? TlsContext.accepting(tls, material, rules, hosts, HttpPort.ALPN) : null,
         ofClients,
         ofMembers.stream().filter(each -> !ofClients.contains(each)).toList());
   }
@@ -89,14 +103,17 @@ record AcceptedClients(TlsSide side, List<X509Certificate> clients, List<X509Cer
   /** Returns the handler for a connection, which records the client's certificate. */
   SslHandler newHandler(
       ByteBufAllocator allocator,
-      String host,
-      int port,
+      InetSocketAddress remote,
+      boolean offersHttp2,
       HandshakeQueue queue,
       Executor waiting,
       CertificateRules.Port at,
       PresentedCertificates presented) {
     HandshakeQueue.Steps steps = queue.new Steps();
-    SslHandler handler = side.newHandler(allocator, host, port, steps, waiting, at);
+    String host =
+        remote.getAddress() == null ? remote.getHostString() : remote.getAddress().getHostAddress();
+    TlsSide used = offersHttp2 ? Objects.requireNonNull(http2Side) : side;
+    SslHandler handler = used.newHandler(allocator, host, remote.getPort(), steps, waiting, at);
     Future<Channel> handshake = handler.handshakeFuture();
     handshake.addListener(ended -> {
       steps.cancel();

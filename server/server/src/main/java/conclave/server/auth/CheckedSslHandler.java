@@ -1,12 +1,10 @@
 package conclave.server.auth;
 
 import conclave.server.auth.CertificateVerdict.Admitted;
-import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
@@ -24,7 +22,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -37,25 +34,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Later handlers and {@link #handshakeFuture} see neither the end of the handshake nor any data
  * until the checks have passed.
  */
-final class CheckedSslHandler extends SslHandler {
+final class CheckedSslHandler extends HelloHandler {
 
   /** Checks the peer's chain, without blocking. */
   interface Check {
-    CompletableFuture<Admitted> of(List<X509Certificate> chain, SSLSession session)
+    CompletableFuture<Admitted> of(List<X509Certificate> chain)
         throws CertificateException, TlsException;
   }
 
-  /** More than any first message, with early data. */
-  private static final int MAX_UNANSWERED_BYTES = 128 << 10;
-
-  private final Executor tasks;
   private final Check check;
   private final Promise<Channel> checked = ImmediateEventExecutor.INSTANCE.newPromise();
   private volatile Admitted admitted = Admitted.WITHOUT_NAME;
 
   CheckedSslHandler(SSLEngine engine, Executor tasks, Check check) {
     super(engine, tasks);
-    this.tasks = tasks;
     this.check = check;
   }
 
@@ -80,19 +72,6 @@ final class CheckedSslHandler extends SslHandler {
     super.handlerAdded(context);
   }
 
-  /** Netty keeps reading, without a limit, while a step of the handshake waits for its turn. */
-  @Override
-  protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
-      throws SSLException {
-    super.decode(context, in, out);
-    if (!context.isRemoved()
-        && in.readableBytes() > MAX_UNANSWERED_BYTES
-        && tasks instanceof HandshakeQueue.Steps steps
-        && steps.isAtFirstStep()) {
-      context.close();
-    }
-  }
-
   /** Returns the peer's certificates; none if it has sent none. */
   static List<X509Certificate> chainOf(SSLSession session) {
     try {
@@ -104,12 +83,14 @@ final class CheckedSslHandler extends SslHandler {
 
   private CompletableFuture<Void> checkPeer() {
     try {
-      SSLSession session = engine().getSession();
-      List<X509Certificate> chain = chainOf(session);
-      // The engine has refused a client without a certificate if one is required.
-      return chain.isEmpty()
-          ? CompletableFuture.completedFuture(null)
-          : check.of(chain, session).thenAccept(verdict -> admitted = verdict);
+      List<X509Certificate> chain = chainOf(engine().getSession());
+      if (!chain.isEmpty()) {
+        return check.of(chain).thenAccept(verdict -> admitted = verdict);
+      }
+      // A resumed handshake asks for no certificate, so its session must have one.
+      return engine().getUseClientMode() || engine().getNeedClientAuth()
+          ? CompletableFuture.failedFuture(new CertificateException("the peer has no certificate"))
+          : CompletableFuture.completedFuture(null);
     } catch (CertificateException | TlsException | RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

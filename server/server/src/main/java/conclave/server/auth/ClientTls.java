@@ -57,13 +57,21 @@ public final class ClientTls implements AutoCloseable {
 
   /** Loads the stores of a member's ports for clients, which also admit the members. */
   public static ClientTls forClients(ServerConfig config) throws TlsException {
-    return new ClientTls(config.clientTls(), NameService.SYSTEM, config, true);
+    ClientTls ports = new ClientTls(config.clientTls(), NameService.SYSTEM, config, true);
+    ports.context.logProviders("for clients");
+    return ports;
   }
 
-  /** Loads the stores of a member's AdminServer or console. */
-  public static ClientTls forOperators(Tls tls, Supplier<ServerConfig> config) throws TlsException {
+  /**
+   * Loads the stores of a member's AdminServer or console.
+   *
+   * @param name of the port, for the log
+   */
+  public static ClientTls forOperators(String name, Tls tls, Supplier<ServerConfig> config)
+      throws TlsException {
     ClientTls port = new ClientTls(tls, NameService.SYSTEM, config.get(), false);
     port.followMembers(config);
+    port.context.logProviders("for " + name);
     return port;
   }
 
@@ -82,10 +90,12 @@ public final class ClientTls implements AutoCloseable {
         tls.clientHostnameVerification()
             ? new HostCheck(tls.allowReverseDnsLookup(), Set::of, resolver)
             : null;
+    boolean hasHttp2 = trustsMembers && config != null && config.ports().etcd().usesTls();
     this.context =
         new ReloadedContext<>(
             checks,
-            material -> AcceptedClients.create(tls, material, hosts, members, trustsMembers));
+            material ->
+                AcceptedClients.create(tls, material, hosts, members, trustsMembers, hasHttp2));
     if (tls.certReload()) {
       threads.watch(context::reloadIfChanged);
     }
@@ -118,22 +128,29 @@ public final class ClientTls implements AutoCloseable {
 
   /** The handler for a connection to a TLS port; must be first in the pipeline. */
   public SslHandler newHandler(ByteBufAllocator allocator, InetSocketAddress remote) {
-    return newHandler(allocator, remote, new CertificateRules.Port(gate, identities::ofClient));
+    return newHandler(
+        allocator, remote, false, new CertificateRules.Port(gate, identities::ofClient));
   }
 
-  /** Like {@link #newHandler}, for a port on which a certificate names a user of etcd. */
-  public SslHandler newEtcdHandler(ByteBufAllocator allocator, InetSocketAddress remote) {
-    return newHandler(allocator, remote, new CertificateRules.Port(gate, identities::ofEtcdClient));
+  /**
+   * Like {@link #newHandler}, for a port on which a certificate names a user of etcd.
+   *
+   * @param offersHttp2 whether the port serves HTTP/2
+   */
+  public SslHandler newEtcdHandler(
+      ByteBufAllocator allocator, InetSocketAddress remote, boolean offersHttp2) {
+    return newHandler(
+        allocator, remote, offersHttp2, new CertificateRules.Port(gate, identities::ofEtcdClient));
   }
 
   private SslHandler newHandler(
-      ByteBufAllocator allocator, InetSocketAddress remote, CertificateRules.Port port) {
-    String host =
-        remote.getAddress() == null ? remote.getHostString() : remote.getAddress().getHostAddress();
-    return context
-        .get()
-        .newHandler(
-            allocator, host, remote.getPort(), handshakes, threads.waiting(), port, presented);
+      ByteBufAllocator allocator,
+      InetSocketAddress remote,
+      boolean offersHttp2,
+      CertificateRules.Port port) {
+    return context.apply(clients ->
+        clients.newHandler(
+            allocator, remote, offersHttp2, handshakes, threads.waiting(), port, presented));
   }
 
   /**
@@ -189,5 +206,6 @@ public final class ClientTls implements AutoCloseable {
   public void close() {
     threads.close();
     resolver.close();
+    context.close();
   }
 }

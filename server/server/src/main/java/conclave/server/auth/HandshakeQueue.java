@@ -8,9 +8,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the answers to clients' first TLS messages off the event loops. That step has the
- * server's signature. The later steps run at once, so begun handshakes go first, and the queue sets
- * their pace. Thread-safe.
+ * Computes the answers to ClientHellos off the event loops. That step has the server's signature.
+ * The later steps run at once, so begun handshakes go first, and the queue sets their pace.
+ * Thread-safe.
  *
  * <p>A long queue is served from both ends. Its oldest connection may be about to time out, and in
  * the order of arrival no client would ever connect.
@@ -42,44 +42,53 @@ final class HandshakeQueue {
 
   /** Runs the steps of one connection's handshake. Belongs to its event loop. */
   final class Steps implements Executor {
-    /** The first step's place in the queue, or 0. */
-    private long arrival;
+    /** The last queued step's place in the queue, or 0. */
+    private long place;
 
-    private boolean isAtFirstStep;
+    private boolean isHelloNext = true;
+    private boolean isAtHello;
+
+    /** The next step answers a ClientHello. */
+    void expectHello() {
+      isHelloNext = true;
+    }
 
     @Override
     public void execute(Runnable step) {
-      isAtFirstStep = arrival == 0;
-      if (isAtFirstStep) {
-        arrival = add(step);
+      isAtHello = isHelloNext;
+      isHelloNext = false;
+      if (isAtHello) {
+        place = add(step, place);
       } else {
         step.run();
       }
     }
 
-    boolean isAtFirstStep() {
-      return isAtFirstStep;
+    boolean isAtHello() {
+      return isAtHello;
     }
 
     /** The handshake has ended, for example because the connection is closed. */
     void cancel() {
-      isAtFirstStep = false;
+      isAtHello = false;
       synchronized (HandshakeQueue.this) {
-        waiting.remove(arrival);
+        waiting.remove(place);
       }
     }
   }
 
-  private synchronized long add(Runnable step) {
-    waiting.put(++arrivals, new Waiting(step, clockMs.getAsLong()));
+  /** A second ClientHello goes to the front, because its connection has waited already. */
+  private synchronized long add(Runnable step, long formerPlace) {
+    long place = formerPlace > 0 ? -formerPlace : ++arrivals;
+    waiting.put(place, new Waiting(step, clockMs.getAsLong()));
     if (idleThreads > 0) {
       threads.execute(this::work);
       idleThreads--;
     }
-    return arrivals;
+    return place;
   }
 
-  /** Netty's steps catch all their failures. */
+  /** The steps catch all their failures. */
   private void work() {
     for (Runnable step = next(); step != null; step = next()) {
       step.run();

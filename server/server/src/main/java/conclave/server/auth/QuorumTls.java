@@ -8,6 +8,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
@@ -59,6 +60,11 @@ public final class QuorumTls implements AutoCloseable {
     threads.keepComputingThread();
   }
 
+  /** Logs which library computes TLS, now and after a change. */
+  public void logProvider() {
+    context.logProviders("between servers");
+  }
+
   /** Lets the gate check the certificates of later connections; null for no check. */
   public void checkBy(WithdrawalGate.@Nullable Port port) {
     gate = port;
@@ -67,10 +73,7 @@ public final class QuorumTls implements AutoCloseable {
   /** The handler for an incoming connection; must be first in the pipeline. */
   public SslHandler newAcceptor(ByteBufAllocator allocator, InetSocketAddress remote) {
     return newHandler(
-        context.get().accepting(),
-        allocator,
-        remote.getAddress().getHostAddress(),
-        remote.getPort());
+        Sides::accepting, allocator, remote.getAddress().getHostAddress(), remote.getPort());
   }
 
   /**
@@ -87,18 +90,21 @@ public final class QuorumTls implements AutoCloseable {
    * @param host the configured name
    */
   public SslHandler newConnector(ByteBufAllocator allocator, String host, int port) {
-    return newHandler(context.get().connecting(), allocator, host, port);
+    return newHandler(Sides::connecting, allocator, host, port);
   }
 
-  private SslHandler newHandler(TlsSide side, ByteBufAllocator allocator, String host, int port) {
+  private SslHandler newHandler(
+      Function<Sides, TlsSide> side, ByteBufAllocator allocator, String host, int port) {
     SslHandler handler =
-        side.newHandler(
-            allocator,
-            host,
-            port,
-            threads.computing(),
-            threads.waiting(),
-            CertificateRules.Port.withoutNames(gate));
+        context.apply(sides ->
+            side.apply(sides)
+                .newHandler(
+                    allocator,
+                    host,
+                    port,
+                    threads.computing(),
+                    threads.waiting(),
+                    CertificateRules.Port.withoutNames(gate)));
     handler.setHandshakeTimeoutMillis(HANDSHAKE_LIMIT_MS);
     return handler;
   }
@@ -126,5 +132,6 @@ public final class QuorumTls implements AutoCloseable {
   @Override
   public void close() {
     threads.close();
+    context.close();
   }
 }

@@ -1,13 +1,17 @@
 package conclave.server.auth;
 
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * A TLS context that is rebuilt when its stores change. Servers and commands load all their keys
  * and trusted certificates through it. Thread-safe.
  */
-final class ReloadedContext<T> {
+final class ReloadedContext<T> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadedContext.class);
 
   /** Creates a context from the stores that it asks for. */
@@ -20,6 +24,15 @@ final class ReloadedContext<T> {
   private volatile T context;
   private volatile Validity validity;
 
+  /** Keeps the sides open while an engine is created. Files aren't read under this lock. */
+  private final Object inUse = new Object();
+
+  private volatile List<TlsSide> sides;
+  private boolean isClosed;
+
+  /** What uses the context, for the log; null to log no provider. */
+  private @Nullable String purpose;
+
   /** Whether the last attempt to create the context has failed. */
   private boolean isStale;
 
@@ -28,7 +41,8 @@ final class ReloadedContext<T> {
   ReloadedContext(RenewalChecks checks, Factory<T> factory) throws TlsException {
     this.material = new TlsMaterial(checks);
     this.factory = factory;
-    this.context = factory.create(material);
+    this.context = create();
+    this.sides = material.takeSides();
     this.validity = material.validity();
     this.trustsOwnAuthority = material.trustsOwnAuthority();
   }
@@ -39,6 +53,58 @@ final class ReloadedContext<T> {
 
   T get() {
     return context;
+  }
+
+  /** Applies a short function to the context, which isn't replaced meanwhile. */
+  <R> R apply(Function<T, R> function) {
+    synchronized (inUse) {
+      return function.apply(context);
+    }
+  }
+
+  /** Logs the provider, now and whenever new stores change it. */
+  synchronized void logProviders(String newPurpose) {
+    purpose = newPurpose;
+    for (TlsProvider provider : providers()) {
+      LOG.atLevel(provider.isUnwanted() ? Level.WARN : Level.INFO)
+          .log("TLS {} uses {}.", newPurpose, provider.description());
+    }
+  }
+
+  private List<TlsProvider> providers() {
+    return sides.stream().map(TlsSide::provider).distinct().toList();
+  }
+
+  private T create() throws TlsException {
+    try {
+      return factory.create(material);
+    } catch (TlsException | RuntimeException e) {
+      material.takeSides().forEach(TlsSide::close);
+      throw e;
+    }
+  }
+
+  private void replaceBy(T next) {
+    List<TlsProvider> formerProviders = providers();
+    synchronized (inUse) {
+      context = next;
+      sides.forEach(TlsSide::close);
+      sides = material.takeSides();
+      if (isClosed) {
+        sides.forEach(TlsSide::close);
+      }
+    }
+    if (purpose != null && !providers().equals(formerProviders)) {
+      logProviders(purpose);
+    }
+  }
+
+  @Override
+  public void close() {
+    synchronized (inUse) {
+      isClosed = true;
+      sides.forEach(TlsSide::close);
+    }
   }
 
   /** Reads the stores' files, and rebuilds the context if their content has changed. */
@@ -58,7 +124,7 @@ final class ReloadedContext<T> {
 
   private void rebuild(boolean hasChanged) {
     try {
-      context = factory.create(material);
+      replaceBy(create());
       validity = material.validity();
       isStale = false;
       boolean didTrust = trustsOwnAuthority;

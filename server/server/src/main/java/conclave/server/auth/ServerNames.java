@@ -5,7 +5,10 @@ import conclave.server.config.ServerConfig.Tls;
 import conclave.server.config.TlsPort;
 import java.util.stream.Stream;
 
-/** Decides whether this JVM reads the server name (SNI) of incoming handshakes. */
+/**
+ * Decides whether the JDK reads the server name (SNI) of incoming handshakes. BoringSSL accepts any
+ * name.
+ */
 public final class ServerNames {
   private static final String DISABLED_EXTENSIONS = "jdk.tls.server.disableExtensions";
 

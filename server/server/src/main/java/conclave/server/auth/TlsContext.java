@@ -1,37 +1,34 @@
 package conclave.server.auth;
 
 import conclave.server.config.ServerConfig.Tls;
-import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
-import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslProvider;
-import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertPathBuilder;
 import java.security.cert.PKIXBuilderParameters;
 import java.security.cert.PKIXRevocationChecker;
 import java.security.cert.X509CertSelector;
+import java.security.cert.X509Certificate;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** Creates Netty's TLS contexts from the {@code ssl.*} settings. */
+/** Creates the sides of TLS connections from the {@code ssl.*} settings. */
 final class TlsContext {
 
   private static final String REJECT_RENEGOTIATION = "jdk.tls.rejectClientInitiatedRenegotiation";
 
   static {
-    // In TLS 1.2, a client could otherwise repeat the expensive handshake without limit. The JVM
-    // reads the property only once, when it creates its first TLS engine for a server.
+    // In TLS 1.2, the JDK would otherwise let a client repeat the expensive handshake without
+    // limit. It reads the property only once, when it creates its first TLS engine for a server.
     if (System.getProperty(REJECT_RENEGOTIATION) == null) {
       System.setProperty(REJECT_RENEGOTIATION, "true");
     }
@@ -59,10 +56,30 @@ final class TlsContext {
   static TlsSide accepting(
       Tls tls, TlsMaterial material, CertificateRules rules, @Nullable HostCheck hosts)
       throws TlsException {
+    return accepting(tls, material, rules, hosts, ApplicationProtocolConfig.DISABLED);
+  }
+
+  /** The side of a port that negotiates an application protocol. */
+  static TlsSide accepting(
+      Tls tls,
+      TlsMaterial material,
+      CertificateRules rules,
+      @Nullable HostCheck hosts,
+      ApplicationProtocolConfig alpn)
+      throws TlsException {
+    OwnKeys keys = material.keys(tls.keyStore());
     SslContextBuilder builder =
-        SslContextBuilder.forServer(material.keys(tls.keyStore()).managers())
-            .clientAuth(clientAuth(tls));
-    return side(builder, rules, tls, material.trusted(tls.trustStore()), hosts);
+        SslContextBuilder.forServer(keys.managers())
+            .clientAuth(clientAuth(tls))
+            .trustManager(rules.trust())
+            .applicationProtocolConfig(alpn);
+    KeyStore trusted = material.trusted(tls.trustStore());
+    List<X509Certificate> authorities =
+        trusted == null || clientAuth(tls) == ClientAuth.NONE
+            ? List.of()
+            : List.of(rules.trust().getAcceptedIssuers());
+    NettyContexts contexts = new NettyContexts(builder, tls, keys, authorities);
+    return material.track(new TlsSide(contexts, rules, revocations(tls, trusted), hosts));
   }
 
   /**
@@ -72,9 +89,16 @@ final class TlsContext {
    */
   static TlsSide connecting(Tls tls, TlsMaterial material, @Nullable HostCheck hosts)
       throws TlsException {
-    SslContextBuilder builder = forClient(material.keys(tls.connectingKeyStore()));
+    OwnKeys keys = material.keys(tls.connectingKeyStore());
     KeyStore trusted = material.trusted(tls.connectingTrustStore());
-    return side(builder, rules(tls, trusted), tls, trusted, hosts);
+    CertificateRules rules = rules(tls, trusted);
+    NettyContexts contexts =
+        new NettyContexts(
+            forClient(keys).trustManager(rules.trust()),
+            tls,
+            keys,
+            trusted == null ? List.of() : Stores.certificates(trusted));
+    return material.track(new TlsSide(contexts, rules, revocations(tls, trusted), hosts));
   }
 
   /** For outgoing connections of other libraries. It checks revocations within the handshake. */
@@ -82,7 +106,8 @@ final class TlsContext {
       throws TlsException {
     SslContextBuilder builder =
         forClient(keys).trustManager(trust(checks(tls, trusted, Revocations.IN_HANDSHAKE)));
-    return ((JdkSslContext) build(builder, tls)).context();
+    NettyContexts contexts = new NettyContexts(builder, tls.withJdk(), keys, List.of());
+    return ((JdkSslContext) contexts.create()).context();
   }
 
   private static SslContextBuilder forClient(OwnKeys keys) {
@@ -96,34 +121,9 @@ final class TlsContext {
     return new CertificateRules(offlineTrust(trusted), tls.allowedNames());
   }
 
-  private static TlsSide side(
-      SslContextBuilder builder,
-      CertificateRules rules,
-      Tls tls,
-      @Nullable KeyStore trusted,
-      @Nullable HostCheck hosts)
+  private static @Nullable PKIXBuilderParameters revocations(Tls tls, @Nullable KeyStore trusted)
       throws TlsException {
-    builder.trustManager(rules.trust());
-    return new TlsSide(
-        () -> build(builder, tls),
-        rules,
-        tls.crl() || tls.ocsp() ? checks(tls, trusted, Revocations.AFTER_HANDSHAKE) : null,
-        hosts);
-  }
-
-  private static SslContext build(SslContextBuilder builder, Tls tls) throws TlsException {
-    builder.sslProvider(SslProvider.JDK).protocols(protocols(tls));
-    if (!tls.cipherSuites().isEmpty()) {
-      builder.ciphers(tls.cipherSuites());
-    }
-    try {
-      SslContext context = builder.build();
-      // The JVM validates protocols only when it creates an engine, so create one at startup.
-      context.newEngine(UnpooledByteBufAllocator.DEFAULT);
-      return context;
-    } catch (IOException | IllegalArgumentException e) {
-      throw new TlsException("the ssl.* settings are unusable", e);
-    }
+    return tls.crl() || tls.ocsp() ? checks(tls, trusted, Revocations.AFTER_HANDSHAKE) : null;
   }
 
   private static ClientAuth clientAuth(Tls tls) {
@@ -132,27 +132,6 @@ final class TlsContext {
       case WANT -> ClientAuth.OPTIONAL;
       case NEED -> ClientAuth.REQUIRE;
     };
-  }
-
-  /** The enabled TLS versions: by default, all that the JVM enables, as in ZooKeeper 3.9. */
-  private static List<String> protocols(Tls tls) throws TlsException {
-    if (!tls.enabledProtocols().isEmpty()) {
-      return tls.enabledProtocols();
-    }
-    String protocol = tls.protocol() == null ? "TLS" : tls.protocol();
-    try {
-      SSLContext context = SSLContext.getInstance(protocol);
-      context.init(null, new TrustManager[0], null);
-      List<String> enabled = List.of(context.getDefaultSSLParameters().getProtocols());
-      if (enabled.isEmpty()) {
-        throw new TlsException(
-            "ssl.protocol=%s is disabled in this JVM (jdk.tls.disabledAlgorithms in java.security)"
-                .formatted(protocol));
-      }
-      return enabled;
-    } catch (GeneralSecurityException e) {
-      throw new TlsException("this JVM doesn't support " + protocol, e);
-    }
   }
 
   /** Returns a trust manager that checks no revocations, and so needs no network. */

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -25,9 +26,23 @@ final class TlsMaterial {
   private final RenewalChecks checks;
   private final Map<Store, ReloadedStore<KeyStore>> trustStores = new HashMap<>();
   private final Map<Store, ReloadedStore<OwnKeys>> keyStores = new HashMap<>();
+  private final List<TlsSide> newSides = new ArrayList<>();
 
   TlsMaterial(RenewalChecks checks) {
     this.checks = checks;
+  }
+
+  /** Records a side that was built from these stores, and returns it. */
+  TlsSide track(TlsSide side) {
+    newSides.add(side);
+    return side;
+  }
+
+  /** Returns the sides that were built since the last call. The caller must close them. */
+  List<TlsSide> takeSides() {
+    List<TlsSide> sides = List.copyOf(newSides);
+    newSides.clear();
+    return sides;
   }
 
   /** Returns null for a store without a location. */

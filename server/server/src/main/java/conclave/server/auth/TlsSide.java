@@ -4,8 +4,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import conclave.server.auth.CertificateVerdict.Admitted;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.ReferenceCountUtil;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilder;
 import java.security.cert.CertStore;
@@ -25,24 +27,20 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The accepting or the connecting side of TLS connections. Java calls no trust manager when it
- * resumes a session, so this class checks the peer after every handshake. Thread-safe.
+ * The accepting or the connecting side of TLS connections. Neither provider calls a trust manager
+ * when it resumes a session, so this class checks the peer after every handshake. Thread-safe.
  */
-final class TlsSide {
-  /** Creates contexts that share no sessions. */
-  interface Contexts {
-    SslContext create() throws TlsException;
-  }
-
+final class TlsSide implements AutoCloseable {
   /** All inputs of the checks that need the network. */
   private record Peer(List<X509Certificate> chain, String host, Set<String> members) {}
 
-  private final Contexts contexts;
+  private final NettyContexts contexts;
   private final CertificateRules rules;
   private final @Nullable PKIXBuilderParameters revocations;
   private final @Nullable HostCheck hosts;
   private final PassedChecks<Peer> passed = new PassedChecks<>(InstantSource.system());
   volatile SslContext context;
+  private boolean isClosed;
 
   /**
    * @param rules have the trust manager of the contexts
@@ -50,7 +48,7 @@ final class TlsSide {
    * @param hosts null if a certificate needn't match its host
    */
   TlsSide(
-      Contexts contexts,
+      NettyContexts contexts,
       CertificateRules rules,
       @Nullable PKIXBuilderParameters revocations,
       @Nullable HostCheck hosts)
@@ -62,12 +60,18 @@ final class TlsSide {
     this.hosts = hosts;
   }
 
+  TlsProvider provider() {
+    return contexts.provider();
+  }
+
   /**
+   * Returns a handler that must be added to a pipeline, which releases its engine.
+   *
    * @param host the other end's IP address, or its configured name
    * @param tasks runs the handshake's computations
    * @param waiting runs the checks of revocations, which block
    */
-  SslHandler newHandler(
+  synchronized SslHandler newHandler(
       ByteBufAllocator allocator,
       String host,
       int port,
@@ -80,9 +84,9 @@ final class TlsSide {
         new CheckedSslHandler(
             engine,
             tasks,
-            (chain, session) -> {
-              Admitted admitted = admit(used, chain, session, at);
-              return checkByNetwork(chain, host, session, waiting).thenApply(done -> admitted);
+            chain -> {
+              Admitted admitted = admit(used, chain, engine.getSession(), at);
+              return checkByNetwork(chain, host, engine, waiting).thenApply(done -> admitted);
             });
     WithdrawalGate.Port gate = at.gate();
     if (gate != null) {
@@ -118,21 +122,42 @@ final class TlsSide {
    * certificate gets no new session, so it can't cause this again.
    */
   private synchronized void forgetSessions(SslContext used) throws TlsException {
-    if (context.equals(used)) {
+    if (!isClosed && context.equals(used)) {
       context = contexts.create();
+      ReferenceCountUtil.release(used);
+    }
+  }
+
+  /** Releases the context. Its native memory is freed when its last connection has closed. */
+  @Override
+  public synchronized void close() {
+    if (!isClosed) {
+      isClosed = true;
+      ReferenceCountUtil.release(context);
     }
   }
 
   private CompletableFuture<Void> checkByNetwork(
-      List<X509Certificate> chain, String host, SSLSession session, Executor waiting) {
+      List<X509Certificate> chain, String host, SSLEngine engine, Executor waiting) {
     if (revocations == null && hosts == null) {
       return completedFuture(null);
     }
     return passed.reuseOrRun(
         new Peer(chain, host, hosts == null ? Set.of() : hosts.members()),
-        session.getCreationTime(),
+        sessionCreatedMs(engine),
         () ->
             checkHost(chain.get(0), host).thenCompose(matches -> checkRevocations(chain, waiting)));
+  }
+
+  /**
+   * BoringSSL counts whole seconds, and a resumption restarts its count. So a resumed session
+   * counts as older than any check, and a new one as younger.
+   */
+  private static long sessionCreatedMs(SSLEngine engine) {
+    if (engine instanceof ReferenceCountedOpenSslEngine boringSsl) {
+      return boringSsl.isSessionReused() ? 0 : Long.MAX_VALUE;
+    }
+    return engine.getSession().getCreationTime();
   }
 
   private CompletableFuture<Void> checkHost(X509Certificate certificate, String host) {

@@ -484,13 +484,23 @@ public record ServerConfig(
       int handshakeDetectionTimeoutMs,
       Store connectingKeyStore,
       Store connectingTrustStore,
-      List<AllowedName> allowedNames) {
+      List<AllowedName> allowedNames,
+      SslProvider provider) {
 
     /**
      * A copy for the AdminServer, with {@code value} for client certificates and without checks of
      * host names. ZooKeeper's AdminServer uses only the key store and the trust store.
      */
     public Tls forPeople(ClientAuth value) {
+      return with(value, false, provider);
+    }
+
+    /** A copy for a command, which makes too few handshakes to gain by loading BoringSSL. */
+    public Tls withJdk() {
+      return with(clientAuth, clientHostnameVerification, SslProvider.JDK);
+    }
+
+    private Tls with(ClientAuth value, boolean checksClientHosts, SslProvider newProvider) {
       return new Tls(
           keyStore,
           trustStore,
@@ -498,7 +508,7 @@ public record ServerConfig(
           enabledProtocols,
           cipherSuites,
           hostnameVerification,
-          false,
+          checksClientHosts,
           allowReverseDnsLookup,
           crl,
           ocsp,
@@ -510,7 +520,8 @@ public record ServerConfig(
           handshakeDetectionTimeoutMs,
           connectingKeyStore,
           connectingTrustStore,
-          allowedNames);
+          allowedNames,
+          newProvider);
     }
   }
 
@@ -545,6 +556,14 @@ public record ServerConfig(
     PEM,
     PKCS12,
     BCFKS
+  }
+
+  /** The library for TLS, by ZooKeeper's names. Both names of OpenSSL mean BoringSSL. */
+  public enum SslProvider {
+    AUTO,
+    JDK,
+    OPENSSL,
+    OPENSSL_REFCNT
   }
 
   /** Whether TLS clients need a certificate. */

@@ -32,6 +32,7 @@ import conclave.server.config.ServerConfig.Compression;
 import conclave.server.config.ServerConfig.Etcd;
 import conclave.server.config.ServerConfig.Metrics;
 import conclave.server.config.ServerConfig.MetricsProvider;
+import conclave.server.config.ServerConfig.SslProvider;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -852,6 +853,11 @@ public final class Settings {
       ALL.property("ssl.ciphersuites", list("list").noDefault("the JVM's"))
           .twin()
           .help("These cipher suites are used.");
+  static final Setting<SslProvider> SSL_PROVIDER =
+      ALL.property("ssl.sslProvider", constant(SslProvider.AUTO, "use auto, JDK or OPENSSL"))
+          .twin()
+          .note("ZooKeeper's default is `JDK`.")
+          .help("This [library](../operate/tls.md#boringssl-or-the-jdk) computes TLS.");
   public static final Setting<ClientAuth> SSL_CLIENT_AUTH =
       ALL.property("ssl.clientAuth", constant(ClientAuth.NEED, "use none, want or need"))
           .twin()
@@ -914,8 +920,7 @@ public final class Settings {
 
   // The remaining settings have no effect. The server checks the values of those with a type.
   static {
-    ALL.withoutEffect(
-        "implementations to choose from", "ssl.sslProvider admin.httpVersion watchManagerName");
+    ALL.withoutEffect("implementations to choose from", "admin.httpVersion watchManagerName");
   }
 
   static final Setting<String> SERVER_CNXN_FACTORY =

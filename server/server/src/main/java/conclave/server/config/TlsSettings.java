@@ -90,7 +90,8 @@ final class TlsSettings {
         options.get(here(Settings.SSL_HANDSHAKE_DETECTION_TIMEOUT_MILLIS)),
         either(store(Settings.CLIENT_KEY_STORE), keys),
         trust,
-        allowedNames());
+        allowedNames(),
+        options.get(here(Settings.SSL_PROVIDER)));
   }
 
   private List<AllowedName> allowedNames() {

@@ -11,7 +11,6 @@ import conclave.keyspace.KeyspaceService;
 import conclave.protocol.HostPort;
 import conclave.replica.admission.MemoryBudget;
 import conclave.replica.admission.MovableClient;
-import conclave.server.activity.ActivityInbox;
 import conclave.server.admin.AuditLog;
 import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.RefusalLog;
@@ -69,6 +68,7 @@ public final class EtcdPort implements ServerStatus.EtcdPortView, AutoCloseable 
   private final EtcdPortWords words;
   private final boolean isStartedAsEtcd;
   private final EtcdServer.@Nullable TlsHandlers tls;
+  private final EtcdServer.@Nullable TlsHandlers metricsTls;
 
   /**
    * Opens the first port.
@@ -91,7 +91,9 @@ public final class EtcdPort implements ServerStatus.EtcdPortView, AutoCloseable 
       throws BindException {
     ServerConfig.Etcd settings = config.ports().etcd();
     members = new EtcdMembers(settings, listener, replica, tree, status);
-    this.tls = tls == null ? null : reportingFailures(tls, status.metrics().activity());
+    RefusalLog refusals = new RefusalLog(LOG, System::nanoTime, status.metrics().activity());
+    this.tls = tls == null ? null : reportingFailures(tls, true, refusals);
+    this.metricsTls = tls == null ? null : reportingFailures(tls, false, refusals);
     isStartedAsEtcd = settings.member() != null;
     words =
         new EtcdPortWords(
@@ -186,10 +188,10 @@ public final class EtcdPort implements ServerStatus.EtcdPortView, AutoCloseable 
     return failure;
   }
 
-  private static EtcdServer.TlsHandlers reportingFailures(ClientTls tls, ActivityInbox activity) {
-    RefusalLog refusals = new RefusalLog(LOG, System::nanoTime, activity);
+  private static EtcdServer.TlsHandlers reportingFailures(
+      ClientTls tls, boolean offersHttp2, RefusalLog refusals) {
     return (allocator, client) -> {
-      SslHandler handler = tls.newEtcdHandler(allocator, client);
+      SslHandler handler = tls.newEtcdHandler(allocator, client, offersHttp2);
       handler
           .handshakeFuture()
           .addListener(done -> {
@@ -226,7 +228,7 @@ public final class EtcdPort implements ServerStatus.EtcdPortView, AutoCloseable 
   public HttpPort openMetricsPort(
       ServerBootstrap sockets, InetSocketAddress address, HttpLimits limits, boolean usesTls)
       throws BindException {
-    return server.openMetricsPort(sockets, address, limits, usesTls ? tls : null);
+    return server.openMetricsPort(sockets, address, limits, usesTls ? metricsTls : null);
   }
 
   public Map<Executor, List<MovableClient>> clients() {

@@ -76,7 +76,7 @@ public final class QuorumDialer implements AutoCloseable {
   private static List<PeerScheme> openTls(Security security, QuorumSecurity settings)
       throws TlsException {
     try {
-      security.openTls();
+      security.openTls(settings.tls().withJdk());
     } catch (TlsException e) {
       if (settings.sslQuorum()) {
         throw e;

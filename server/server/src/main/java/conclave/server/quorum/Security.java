@@ -11,6 +11,7 @@ import conclave.server.auth.TlsException;
 import conclave.server.auth.Validity;
 import conclave.server.auth.WithdrawalGate;
 import conclave.server.config.ServerConfig.QuorumSecurity;
+import conclave.server.config.ServerConfig.Tls;
 import conclave.server.names.HostResolver;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -65,13 +66,16 @@ final class Security implements AutoCloseable {
    * @throws SaslSetupException if the JAAS configuration is unusable
    */
   void open() throws TlsException, SaslSetupException {
-    openTls();
+    openTls(settings.tls());
+    if (tls != null) {
+      tls.logProvider();
+    }
     openSasl();
   }
 
-  void openTls() throws TlsException {
+  void openTls(Tls stores) throws TlsException {
     if (settings.sslQuorum() || settings.tls().portUnification()) {
-      tls = new QuorumTls(settings.tls(), () -> hosts, resolver);
+      tls = new QuorumTls(stores, () -> hosts, resolver);
       tls.checkBy(gate);
     }
   }

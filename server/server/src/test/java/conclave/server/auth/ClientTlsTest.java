@@ -55,17 +55,23 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the TLS handlers of a client port in a small server, with the JDK's TLS sockets as clients.
  */
+@ParameterizedClass
+@ValueSource(strings = {"auto", "JDK"})
 class ClientTlsTest {
+  @Parameter private String provider;
 
   private static final int TIMEOUT_MS = 10_000;
 
-  @TempDir static Path dir;
+  @TempDir private Path dir;
   private static Path serverKeys;
   private static Path annKeys;
   private static Path eveKeys;
@@ -76,7 +82,7 @@ class ClientTlsTest {
   private final List<ClientTls> opened = new ArrayList<>();
 
   @BeforeAll
-  static void makeCertificates() throws Exception {
+  static void makeCertificates(@TempDir Path dir) throws Exception {
     serverKeys = Certificates.keyStore(dir.resolve("server.p12"), "CN=server", "dns:localhost");
     annKeys = Certificates.keyStore(dir.resolve("ann.p12"), "CN=ann,O=acme", "ip:127.0.0.1");
     eveKeys = Certificates.keyStore(dir.resolve("eve.p12"), "CN=eve", "dns:eve.example.org");
@@ -89,8 +95,9 @@ class ClientTlsTest {
     loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
   }
 
-  private static ServerConfig config(Map<String, Object> options) throws Exception {
+  private ServerConfig config(Map<String, Object> options) throws Exception {
     StringBuilder text = new StringBuilder("dataDir=/d\nsecureClientPort=0\n");
+    text.append("ssl.sslProvider=").append(provider).append('\n');
     options.forEach((key, value) -> text.append(key).append('=').append(value).append('\n'));
     return ZooCfg.parse(text.toString(), Map.of());
   }

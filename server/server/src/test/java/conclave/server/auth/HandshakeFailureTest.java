@@ -9,9 +9,18 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslHandler;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
 
 class HandshakeFailureTest {
+  @Test
+  void anAlertThatBoringSslReportsHasItsUsualName() {
+    String error = "error:10000412:SSL routines:OPENSSL_internal:SSLV3_ALERT_BAD_CERTIFICATE";
+
+    assertThat(HandshakeFailure.reason(new SSLException(error)))
+        .isEqualTo("Received fatal alert: bad_certificate");
+  }
+
   @Test
   void plainTextIsNotRepeatedBecauseItMayHaveAPassword() throws Exception {
     SSLEngine engine = SSLContext.getDefault().createSSLEngine();

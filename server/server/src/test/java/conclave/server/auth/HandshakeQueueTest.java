@@ -40,6 +40,20 @@ class HandshakeQueueTest {
   }
 
   @Test
+  void aSecondHelloWaitsBeforeNewConnections() {
+    HandshakeQueue.Steps retried = connect("first hello");
+    threads.remove(0).run();
+    connect("new");
+    retried.expectHello();
+    retried.execute(() -> done.add("second hello"));
+    assertThat(done).containsExactly("first hello");
+
+    threads.remove(0).run();
+
+    assertThat(done).containsExactly("first hello", "second hello", "new");
+  }
+
+  @Test
   void aLongQueueIsServedFromBothEnds() {
     for (int i = 1; i <= 100; i++) {
       connect("" + i);
@@ -65,7 +79,7 @@ class HandshakeQueueTest {
     EmbeddedChannel server =
         new EmbeddedChannel(
             new CheckedSslHandler(
-                engine(false), queue.new Steps(), (chain, session) -> new CompletableFuture<>()));
+                engine(false), queue.new Steps(), chain -> new CompletableFuture<>()));
     server.writeInbound(client.<Object>readOutbound());
     server.writeInbound(Unpooled.wrappedBuffer(new byte[20_000]));
     assertThat(server.isOpen()).isTrue();

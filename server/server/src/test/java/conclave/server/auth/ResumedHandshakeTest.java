@@ -2,6 +2,7 @@ package conclave.server.auth;
 
 import static conclave.harness.Issuer.FAR_FUTURE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.harness.Await;
 import conclave.harness.Issuer;
@@ -10,14 +11,12 @@ import conclave.server.config.ServerConfig.Tls;
 import conclave.server.config.ZooCfg;
 import conclave.server.names.HostResolver;
 import conclave.server.names.NameService;
-import io.netty.buffer.Unpooled;
-import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ImmediateExecutor;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -32,13 +32,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Resumes TLS sessions between two sides in memory. */
 @ParameterizedClass
-@ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+@CsvSource({"TLSv1.2, auto", "TLSv1.3, auto", "TLSv1.2, JDK", "TLSv1.3, JDK"})
 class ResumedHandshakeTest {
-  @Parameter private String protocol;
+  @Parameter(0)
+  private String protocol;
+
+  @Parameter(1)
+  private String provider;
+
+  private final List<AutoCloseable> opened = new ArrayList<>();
   @TempDir private Path dir;
   @AutoClose private final HostResolver resolver = new HostResolver(NameService.SYSTEM);
   private final WithdrawalGate gate = new WithdrawalGate();
@@ -49,48 +55,16 @@ class ResumedHandshakeTest {
     SslHandler newHandler();
   }
 
-  private static final class Connection {
-    private final SslHandler clientTls;
-    private final EmbeddedChannel client;
-    private final EmbeddedChannel server;
-    private String failure = "";
+  private MemoryConnection connect(Side client, Side server) {
+    MemoryConnection connection = new MemoryConnection(client.newHandler(), server.newHandler());
+    opened.add(connection);
+    return connection;
+  }
 
-    Connection(Side connecting, Side accepting) {
-      clientTls = connecting.newHandler();
-      client = new EmbeddedChannel(clientTls);
-      server = new EmbeddedChannel(accepting.newHandler());
-      exchange();
-    }
-
-    private void exchange() {
-      try {
-        while (!client.outboundMessages().isEmpty() || !server.outboundMessages().isEmpty()) {
-          forward(client, server);
-          forward(server, client);
-        }
-      } catch (DecoderException e) {
-        failure = HandshakeFailure.reason(e);
-        client.releaseOutbound();
-        server.releaseOutbound();
-      }
-    }
-
-    private static void forward(EmbeddedChannel from, EmbeddedChannel to) {
-      for (Object bytes = from.readOutbound(); bytes != null; bytes = from.readOutbound()) {
-        to.writeInbound(bytes);
-      }
-    }
-
-    boolean carriesData() {
-      if (failure.isEmpty()) {
-        client.writeOutbound(Unpooled.wrappedBuffer(new byte[1]));
-        exchange();
-      }
-      return server.releaseInbound();
-    }
-
-    long sessionCreatedMs() {
-      return clientTls.engine().getSession().getCreationTime();
+  @AfterEach
+  void release() throws Exception {
+    for (AutoCloseable each : opened) {
+      each.close();
     }
   }
 
@@ -107,19 +81,16 @@ class ResumedHandshakeTest {
   private Tls settings(String name, Instant expiry) throws Exception {
     Path key = issuer.issue(dir.resolve(name + ".pem"), "CN=" + name, expiry);
     String text =
-        "dataDir=/d\nsecureClientPort=0\nssl.keyStore.location=%s\nssl.trustStore.location=%s\nssl.enabledProtocols=%s\n";
-    return ZooCfg.parse(text.formatted(key, dir.resolve("ca.pem"), protocol), Map.of()).clientTls();
+        "dataDir=/d\nsecureClientPort=0\nssl.keyStore.location=%s\nssl.trustStore.location=%s\nssl.enabledProtocols=%s\nssl.sslProvider=%s\n";
+    return ZooCfg.parse(text.formatted(key, dir.resolve("ca.pem"), protocol, provider), Map.of())
+        .clientTls();
   }
 
   private Side side(TlsSide side) {
+    opened.add(side);
     return () ->
-        side.newHandler(
-            UnpooledByteBufAllocator.DEFAULT,
-            "127.0.0.2",
-            1,
-            ImmediateExecutor.INSTANCE,
-            ImmediateExecutor.INSTANCE,
-            CertificateRules.Port.withoutNames(new WithdrawalGate.Port(gate, false)));
+        MemoryConnection.handler(
+            side, ImmediateExecutor.INSTANCE, new WithdrawalGate.Port(gate, false));
   }
 
   private Side server(Instant expiry, HostCheck hosts) throws Exception {
@@ -153,10 +124,10 @@ class ResumedHandshakeTest {
   }
 
   /** Whether a second connection resumes the session of a first one. */
-  private static boolean resumes(Side client, Side server) {
-    Connection first = new Connection(client, server);
-    Connection second = new Connection(client, server);
-    return second.carriesData() && second.sessionCreatedMs() == first.sessionCreatedMs();
+  private boolean resumes(Side client, Side server) {
+    MemoryConnection first = connect(client, server);
+    MemoryConnection second = connect(client, server);
+    return second.carriesData() && second.resumes(first);
   }
 
   @Test
@@ -169,11 +140,7 @@ class ResumedHandshakeTest {
   }
 
   private boolean checkExpiryIn(int lifeS) throws Exception {
-    record Pair(String name, Side client, Side server) {
-      Connection connect() {
-        return new Connection(client, server);
-      }
-    }
+    record Pair(String name, Side client, Side server) {}
     Instant expiry = Instant.now().plusSeconds(lifeS);
     List<Pair> pairs =
         List.of(
@@ -181,14 +148,17 @@ class ResumedHandshakeTest {
             new Pair("intermediate", memberOfIntermediate(expiry), server(FAR_FUTURE, null)),
             new Pair("connecting", member(FAR_FUTURE), server(expiry, null)),
             new Pair("command", command(), server(expiry, null)));
-    List<Connection> open = pairs.stream().map(Pair::connect).toList();
+    List<MemoryConnection> open =
+        pairs.stream().map(pair -> connect(pair.client(), pair.server())).toList();
     if (!pairs.stream().allMatch(pair -> resumes(pair.client(), pair.server()))) {
       return false;
     }
     Await.until("the expiry", 2_000 * lifeS, () -> Instant.now().isAfter(expiry.plusMillis(1)));
 
-    assertThat(pairs).allSatisfy(pair -> assertThat(pair.connect().failure).contains("NotAfter"));
-    assertThat(open).allMatch(Connection::carriesData);
+    assertThat(pairs)
+        .allSatisfy(
+            pair -> assertThat(connect(pair.client(), pair.server()).failure).contains("NotAfter"));
+    assertThat(open).allMatch(MemoryConnection::carriesData);
     return true;
   }
 
@@ -207,16 +177,16 @@ class ResumedHandshakeTest {
     Side server =
         side(TlsContext.accepting(tls, material, new CertificateRules(trust, List.of()), null));
     Side client = member(FAR_FUTURE);
-    long createdMs = new Connection(client, server).sessionCreatedMs();
+    MemoryConnection first = connect(client, server);
     assertThat(resumes(client, server)).isTrue();
 
     isMember.set(false);
-    assertThat(new Connection(client, server).carriesData()).isFalse();
+    assertThat(connect(client, server).carriesData()).isFalse();
 
     isMember.set(true);
-    Connection next = new Connection(client, server);
+    MemoryConnection next = connect(client, server);
     assertThat(next.carriesData()).isTrue();
-    assertThat(next.sessionCreatedMs()).isNotEqualTo(createdMs);
+    assertThat(next.resumes(first)).isFalse();
   }
 
   @Test
@@ -229,7 +199,7 @@ class ResumedHandshakeTest {
 
     members.set(Set.of("127.0.0.3"));
 
-    assertThat(new Connection(client, server).failure).contains("not for 127.0.0.2");
+    assertThat(connect(client, server).failure).contains("not for 127.0.0.2");
   }
 
   @Test
@@ -241,7 +211,46 @@ class ResumedHandshakeTest {
 
     gate.update(Withdrawals.ofCertificate("ann", new Withdrawals.Entry(1, false, "")));
 
-    assertThat(new Connection(client, server).failure).contains("withdrawn");
+    assertThat(connect(client, server).failure).contains("withdrawn");
+  }
+
+  @Test
+  void aSessionWithoutACertificateIsRefusedWhereOneIsRequired() throws Exception {
+    Side strict = server(FAR_FUTURE, null);
+    Side lenient =
+        () -> {
+          SslHandler handler = strict.newHandler();
+          handler.engine().setNeedClientAuth(false);
+          return handler;
+        };
+    Side client = command();
+    assertThat(resumes(client, lenient)).isTrue();
+
+    MemoryConnection next = connect(client, strict);
+
+    // The JDK falls back to a full handshake, in which the client presents its certificate.
+    assertThat(next.carriesData() && ClientTls.certificateOf(next.serverTls) == null).isFalse();
+  }
+
+  @Test
+  void aMissingCertificateIsRefusedEvenIfTheEngineAcceptsIt() throws Exception {
+    SslHandler server = server(FAR_FUTURE, null).newHandler();
+    server.engine().setNeedClientAuth(false);
+    EmbeddedChannel clientChannel = new EmbeddedChannel(command().newHandler());
+    EmbeddedChannel serverChannel = new EmbeddedChannel(server);
+    serverChannel.writeInbound(clientChannel.<Object>readOutbound());
+    // The server has answered without asking for a certificate.
+    server.engine().setNeedClientAuth(true);
+
+    assertThatThrownBy(
+            () -> {
+              MemoryConnection.forward(serverChannel, clientChannel);
+              MemoryConnection.forward(clientChannel, serverChannel);
+            })
+        .hasMessageContaining("certificate");
+    assertThat(server.handshakeFuture().isSuccess()).isFalse();
+    clientChannel.finishAndReleaseAll();
+    serverChannel.finishAndReleaseAll();
   }
 
   @Test
@@ -255,7 +264,7 @@ class ResumedHandshakeTest {
       trustNewAuthority(FAR_FUTURE);
       tls.context.reloadIfChanged();
 
-      assertThat(new Connection(client, server).carriesData()).isFalse();
+      assertThat(connect(client, server).carriesData()).isFalse();
     }
   }
 

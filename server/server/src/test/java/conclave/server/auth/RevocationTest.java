@@ -30,9 +30,14 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code ssl.crl}, with a list of revocations that the test serves on loopback. */
 @Tag("slow")
+@ParameterizedClass
+@ValueSource(strings = {"auto", "JDK"})
 class RevocationTest {
   private static final int TIMEOUT_MS = 20_000;
 
@@ -57,6 +62,7 @@ class RevocationTest {
       $ca -gencrl -crldays 1 -out list
       """;
 
+  @Parameter private String provider;
   @TempDir Path dir;
   private volatile Channel accepted;
 
@@ -96,8 +102,8 @@ class RevocationTest {
 
   private Tls settings(String name, boolean checksList) throws Exception {
     String text =
-        "dataDir=/d\nsecureClientPort=0\nssl.keyStore.location=%s\nssl.trustStore.location=%s\nssl.crl=%s\n"
-            .formatted(dir.resolve(name + ".pem"), dir.resolve("ca.pem"), checksList);
+        "dataDir=/d\nsecureClientPort=0\nssl.keyStore.location=%s\nssl.trustStore.location=%s\nssl.crl=%s\nssl.sslProvider=%s\n"
+            .formatted(dir.resolve(name + ".pem"), dir.resolve("ca.pem"), checksList, provider);
     return ZooCfg.parse(text, Map.of()).clientTls();
   }
 

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** TLS between two members, with trusted, untrusted or missing certificates. */
 class QuorumTlsTest {
@@ -61,10 +63,12 @@ class QuorumTlsTest {
     return Members.security(lines);
   }
 
-  @Test
-  void membersWithTrustedCertificatesConnect() throws Exception {
-    QuorumSecurity tls = tls(memberKeys, trust, Map.of());
-    two.meet(tls, tls);
+  @ParameterizedTest
+  @CsvSource({"auto, auto", "auto, JDK", "JDK, auto", "JDK, JDK"})
+  void membersWithTrustedCertificatesConnect(String first, String second) throws Exception {
+    two.meet(
+        tls(memberKeys, trust, Map.of("ssl.quorum.sslProvider", first)),
+        tls(memberKeys, trust, Map.of("ssl.quorum.sslProvider", second)));
   }
 
   @Test

@@ -12,6 +12,7 @@ import conclave.bench.servers.EtcdServers;
 import conclave.bench.servers.Implementation;
 import conclave.bench.servers.ProcessUsage;
 import conclave.bench.servers.ServerProcess;
+import conclave.bench.servers.TlsAddress;
 import conclave.harness.KubeApiServer;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -76,7 +77,7 @@ public final class KubernetesComparison implements OneByOne {
     try (EtcdServers store = bench.startForEtcdClients(size);
         KubeApiServer api =
             new KubeApiServer(store.members().get(0).home().resolve("kubernetes"))) {
-      api.start(store.addresses().stream().map(InetSocketAddress::getPort).toList());
+      start(api, store);
       double[] micros = new double[ROUNDS];
       for (int round = 0; round < ROUNDS; round++) {
         long before = store.cpuMicros();
@@ -90,6 +91,16 @@ public final class KubernetesComparison implements OneByOne {
       bench.record(lastCpu, micros[ROUNDS - 1]);
       bench.record(allCpu, Arrays.stream(micros).sum() / ROUNDS);
       bench.record(lastMemory, residentMegabytes(store));
+    }
+  }
+
+  private static void start(KubeApiServer api, EtcdServers store) throws IOException {
+    List<Integer> ports = store.addresses().stream().map(InetSocketAddress::getPort).toList();
+    if (store.front() instanceof TlsAddress address) {
+      List<String> urls = ports.stream().map(port -> "https://127.0.0.1:" + port).toList();
+      api.start(String.join(",", urls), address.tls().kubernetesFlags());
+    } else {
+      api.start(ports);
     }
   }
 

@@ -1,5 +1,6 @@
 package conclave.bench.load;
 
+import conclave.bench.servers.TlsAddress;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** A session that waits for each reply, for preparations and latency measurements. */
 public final class BlockingSession implements AutoCloseable {
@@ -22,6 +24,7 @@ public final class BlockingSession implements AutoCloseable {
   private final ByteBuffer out = ByteBuffer.allocateDirect(BUFFER_BYTES);
   private ByteBuffer in = ByteBuffer.allocateDirect(BUFFER_BYTES);
   private ReadableByteChannel replies;
+  private @Nullable TlsChannel tls;
   private int nextXid = 1;
 
   private BlockingSession(SocketChannel channel) {
@@ -30,14 +33,14 @@ public final class BlockingSession implements AutoCloseable {
   }
 
   public static BlockingSession open(InetSocketAddress server) throws IOException {
-    return connect(server).handshake();
+    return connect(server).handshake(server);
   }
 
   /** Opens a session that fails if the server is silent for {@link #TIMEOUT_MS}. */
   public static BlockingSession openWithTimeout(InetSocketAddress server) throws IOException {
     BlockingSession session = connect(server);
     session.limitSilence(TIMEOUT_MS);
-    return session.handshake();
+    return session.handshake(server);
   }
 
   private static BlockingSession connect(InetSocketAddress server) throws IOException {
@@ -46,7 +49,10 @@ public final class BlockingSession implements AutoCloseable {
     return new BlockingSession(channel);
   }
 
-  private BlockingSession handshake() throws IOException {
+  private BlockingSession handshake(InetSocketAddress server) throws IOException {
+    if (server instanceof TlsAddress address) {
+      tls = TlsChannel.open(channel, bytes -> replies.read(bytes), address);
+    }
     exchange(Frames.connect(TIMEOUT_MS));
     // The protocol version, then the negotiated timeout, which is 0 if the session was refused.
     if (in.getInt(2 * Integer.BYTES) <= 0) {
@@ -106,7 +112,7 @@ public final class BlockingSession implements AutoCloseable {
   private void exchange(byte[] frame) throws IOException {
     out.clear().put(frame).flip();
     while (out.hasRemaining()) {
-      channel.write(out);
+      (tls == null ? channel : tls).write(out);
     }
     receive();
   }
@@ -125,7 +131,7 @@ public final class BlockingSession implements AutoCloseable {
       if (!in.hasRemaining()) {
         in = ByteBuffer.allocateDirect(2 * in.capacity()).put(in.flip());
       }
-      if (replies.read(in) < 0) {
+      if ((tls == null ? replies : tls).read(in) < 0) {
         throw new EOFException("the server closed the connection");
       }
     }

@@ -2,6 +2,7 @@ package conclave.bench.load;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import conclave.bench.servers.TlsAddress;
 import conclave.etcd.load.GrpcChannel;
 import conclave.etcd.wire.PutRequest;
 import conclave.etcd.wire.RangeRequest;
@@ -10,6 +11,8 @@ import conclave.etcd.wire.StatusRequest;
 import conclave.etcd.wire.StatusResponse;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
@@ -53,9 +56,12 @@ public final class EtcdClient implements AutoCloseable {
    * @param source the client's own address
    */
   public EtcdClient(InetSocketAddress server, String source) {
+    ChannelCredentials credentials =
+        server instanceof TlsAddress address
+            ? address.tls().credentials()
+            : InsecureChannelCredentials.create();
     channel =
-        NettyChannelBuilder.forAddress(server)
-            .usePlaintext()
+        NettyChannelBuilder.forAddress(server, credentials)
             .localSocketPicker(
                 new NettyChannelBuilder.LocalSocketPicker() {
                   @Override

@@ -32,7 +32,7 @@ public final class EtcdLoad implements Closeable {
   private static final ByteString VALUE = ByteString.copyFrom(Payload.data());
 
   private final UnderLoad servers;
-  private final GrpcChannels channels = new GrpcChannels();
+  private final GrpcChannels channels = new GrpcChannels(TlsChannel::over);
   private final SplittableRandom random = new SplittableRandom(1);
   private long completed;
   private long offered;

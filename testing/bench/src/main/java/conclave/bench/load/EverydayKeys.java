@@ -23,7 +23,7 @@ public final class EverydayKeys implements EverydayClients {
   private static final int LEASE_SECONDS = 40;
 
   private final ByteString value = ByteString.copyFrom(Payload.data(VALUE_BYTES));
-  private final GrpcChannels channels = new GrpcChannels();
+  private final GrpcChannels channels = new GrpcChannels(TlsChannel::over);
   private final GrpcChannel gets;
   private final GrpcChannel puts;
   private final GrpcChannel grants;

@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
@@ -204,6 +205,7 @@ public final class PipelinedLoad implements Closeable {
   private final class Connection {
     private final int index;
     private final SocketChannel channel;
+    private final ByteChannel bytes;
     private final SelectionKey key;
     private final ByteBuffer in = ByteBuffer.allocateDirect(shape.bufferBytes());
     private final ByteBuffer out = ByteBuffer.allocateDirect(shape.bufferBytes());
@@ -215,6 +217,7 @@ public final class PipelinedLoad implements Closeable {
       this.index = index;
       this.channel = SocketChannel.open(address);
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+      this.bytes = TlsChannel.over(channel, address);
       try {
         completeHandshake();
       } catch (IOException e) {
@@ -226,7 +229,7 @@ public final class PipelinedLoad implements Closeable {
     }
 
     private void completeHandshake() throws IOException {
-      channel.write(ByteBuffer.wrap(Frames.connect(BlockingSession.TIMEOUT_MS)));
+      bytes.write(ByteBuffer.wrap(Frames.connect(BlockingSession.TIMEOUT_MS)));
       while (in.position() < Integer.BYTES || in.position() < Integer.BYTES + in.getInt(0)) {
         readSome();
       }
@@ -252,7 +255,7 @@ public final class PipelinedLoad implements Closeable {
     private void flush() throws IOException {
       out.flip();
       if (out.hasRemaining()) {
-        channel.write(out);
+        bytes.write(out);
       }
       boolean blocked = out.hasRemaining();
       out.compact();
@@ -276,7 +279,7 @@ public final class PipelinedLoad implements Closeable {
     }
 
     private void readSome() throws IOException {
-      if (channel.read(in) < 0) {
+      if (bytes.read(in) < 0) {
         throw new EOFException("the server closed the connection");
       }
     }

@@ -15,14 +15,14 @@ public final class EnsembleProcesses extends ServerGroup {
 
   /** Starts an ensemble in a directory and waits until all members serve clients. */
   public static EnsembleProcesses start(
-      Launcher launcher, Implementation implementation, Path directory, int size)
-      throws IOException {
+      Launcher common, Implementation implementation, Path directory, int size) throws IOException {
+    Launcher launcher = common.forEnsemble(Tls.Use.ALL_OF_ZOOKEEPER, directory, size);
     EnsembleProcesses ensemble = new EnsembleProcesses();
     ChildEnsemble<ServerProcess> servers = launcher.prepare(directory, size);
     try {
       for (int id = 1; id <= size; id++) {
         ServerProcess member = launcher.startMember(implementation, servers, id, List.of());
-        ensemble.add(member, member.address());
+        ensemble.add(member, member.front());
       }
       ensemble.awaitServing();
       ensemble.follower = ensemble.others(ensemble.leader()).get(0);
@@ -67,6 +67,6 @@ public final class EnsembleProcesses extends ServerGroup {
 
   @Override
   public InetSocketAddress front() {
-    return member(follower).address();
+    return member(follower).front();
   }
 }

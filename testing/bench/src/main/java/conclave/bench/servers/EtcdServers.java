@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Processes of etcd or Conclave that serve etcd's API, with their default durability. */
@@ -14,6 +15,7 @@ public final class EtcdServers extends ServerGroup {
   private static final Duration HEALTH_LIMIT = Duration.ofSeconds(2);
 
   private final Implementation implementation;
+  private final List<InetSocketAddress> healthChecks = new ArrayList<>();
 
   private EtcdServers(Implementation implementation) {
     this.implementation = implementation;
@@ -21,17 +23,19 @@ public final class EtcdServers extends ServerGroup {
 
   /** Starts servers in an empty directory, and waits until all of them are healthy. */
   public static EtcdServers start(
-      Launcher launcher, Implementation implementation, Path directory, int size)
-      throws IOException {
+      Launcher common, Implementation implementation, Path directory, int size) throws IOException {
+    Launcher launcher = common.forEnsemble(Tls.Use.ALL_OF_ETCD, directory, size);
     EtcdServers servers = new EtcdServers(implementation);
     ChildEnsemble<ServerProcess> ensemble = launcher.prepare(directory, size);
     try {
       for (int id = 1; id <= size; id++) {
         int port =
             implementation == Implementation.ETCD ? ensemble.server(id).port() : FreePorts.next();
+        InetSocketAddress plain = new InetSocketAddress("127.0.0.1", port);
+        servers.healthChecks.add(plain);
         servers.add(
             launcher.startMember(implementation, ensemble, id, List.of("etcdClientPort=" + port)),
-            new InetSocketAddress("127.0.0.1", port));
+            launcher.forLoad(id, plain));
       }
       servers.awaitServing();
       return servers;
@@ -58,7 +62,7 @@ public final class EtcdServers extends ServerGroup {
   @Override
   public void awaitServing() {
     for (int i = 0; i < members().size(); i++) {
-      InetSocketAddress address = address(i);
+      InetSocketAddress address = healthChecks.get(i);
       members().get(i).awaitServing(() -> isHealthy(address));
     }
   }

@@ -6,6 +6,7 @@ import conclave.harness.EtcdCommand;
 import conclave.harness.Jvm;
 import conclave.harness.MemberPorts;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,25 +41,43 @@ public final class Launcher {
   private final LaunchOptions options;
   private final Pod pod;
   private final @Nullable Tls tls;
+  private final boolean encryptsAll;
 
   public Launcher(LaunchOptions options) {
-    this(options, Pod.UNLIMITED, null);
+    this(options, Pod.UNLIMITED, null, false);
   }
 
-  private Launcher(LaunchOptions options, Pod pod, @Nullable Tls tls) {
+  private Launcher(LaunchOptions options, Pod pod, @Nullable Tls tls, boolean encryptsAll) {
     this.options = options;
     this.pod = pod;
     this.tls = tls;
+    this.encryptsAll = encryptsAll;
   }
 
   /** Returns a launcher for one ensemble with these resources, and optionally with TLS. */
   public Launcher with(Pod newPod, @Nullable Tls newTls) {
-    return new Launcher(options, newPod, newTls);
+    return new Launcher(options, newPod, newTls, false);
+  }
+
+  /** Returns a launcher whose servers use TLS with each other and with the load. */
+  public Launcher withTlsForAll() {
+    return new Launcher(options, pod, null, true);
+  }
+
+  /** Returns the launcher for one ensemble, which has its own ports for TLS if it needs any. */
+  Launcher forEnsemble(Tls.Use use, Path directory, int size) throws IOException {
+    return encryptsAll ? with(pod, new Tls(use, directory, size)) : this;
+  }
+
+  /** Returns the address at which a member gets the load. */
+  InetSocketAddress forLoad(int id, InetSocketAddress plain) {
+    return tls == null ? plain : tls.forLoad(id, plain);
   }
 
   /** Starts a standalone server with the data directory {@code directory/data}. */
   public ServerProcess start(Implementation implementation, Path directory) throws IOException {
-    return startMember(implementation, prepare(directory, 1), 1, List.of());
+    return forEnsemble(Tls.Use.ALL_OF_ZOOKEEPER, directory, 1)
+        .startMember(implementation, prepare(directory, 1), 1, List.of());
   }
 
   /**
@@ -98,6 +117,7 @@ public final class Launcher {
           case BASELINE -> conclave(options.baselineCommand(), server.configFile());
           case ETCD -> etcd(ensemble.ports(), id, server.dataDirectory());
         };
+    server.takeLoadAt(forLoad(id, server.address()));
     server.start(command.in(server.home()));
     return server;
   }

@@ -12,6 +12,7 @@ public final class ServerProcess extends ChildServer implements Servers {
 
   private final Path javaHome;
   private long startedNanos;
+  private InetSocketAddress ofLoad = address();
 
   /**
    * @param javaHome the JDK whose tools can read the server's heap
@@ -32,14 +33,18 @@ public final class ServerProcess extends ChildServer implements Servers {
     return startedNanos;
   }
 
+  void takeLoadAt(InetSocketAddress address) {
+    ofLoad = address;
+  }
+
   @Override
   public InetSocketAddress address(long n) {
-    return address();
+    return ofLoad;
   }
 
   @Override
   public InetSocketAddress front() {
-    return address();
+    return ofLoad;
   }
 
   @Override

@@ -5,6 +5,8 @@ import conclave.harness.Command;
 import conclave.harness.EtcdCommand;
 import conclave.harness.FreePorts;
 import conclave.harness.MemberPorts;
+import io.grpc.ChannelCredentials;
+import io.grpc.TlsChannelCredentials;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -18,21 +20,36 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
 
-/**
- * TLS for an ensemble, whose members share an RSA key of 2048 bits. Clients have no certificate,
- * because their signatures would make the benchmark as slow as the servers.
- */
+/** TLS for an ensemble, whose members and clients share an RSA key of 2048 bits. */
 public final class Tls {
   /** The connections with TLS. Clients get a second port for it. */
   public enum Use {
     MEMBERS,
+    /** Clients have no certificate, because their signatures would make a herd itself slow. */
     ZOOKEEPER_CLIENTS,
-    ETCD_CLIENTS
+    ETCD_CLIENTS,
+    /** The members and the clients, all with certificates. */
+    ALL_OF_ZOOKEEPER,
+    ALL_OF_ETCD;
+
+    boolean isForAll() {
+      return this == ALL_OF_ZOOKEEPER || this == ALL_OF_ETCD;
+    }
+
+    private boolean isForMembers() {
+      return this == MEMBERS || isForAll();
+    }
+
+    private boolean isForEtcdClients() {
+      return this == ETCD_CLIENTS || this == ALL_OF_ETCD;
+    }
   }
 
   private final Use use;
   private final Path key;
   private final Path certificate;
+  private final KeyManagerFactory keys;
+  private final TrustManagerFactory trust;
   private final SSLContext context;
   private final List<InetSocketAddress> addresses;
 
@@ -43,24 +60,20 @@ public final class Tls {
         Stream.generate(() -> new InetSocketAddress("127.0.0.1", FreePorts.next()))
             .limit(members)
             .toList();
-    Path store = Certificates.rsaKeyStore(directory.resolve("key.p12"), "CN=bench", "ip:127.0.0.1");
+    Path file = Certificates.rsaKeyStore(directory.resolve("key.p12"), "CN=bench", "ip:127.0.0.1");
     try {
-      key = Certificates.toPem(store, directory.resolve("key.pem"));
-      certificate = Certificates.toPemCertificate(store, directory.resolve("certificate.pem"));
-      context = context(Certificates.load(store));
+      key = Certificates.toPem(file, directory.resolve("key.pem"));
+      certificate = Certificates.toPemCertificate(file, directory.resolve("certificate.pem"));
+      KeyStore store = Certificates.load(file);
+      keys = KeyManagerFactory.getInstance("SunX509");
+      keys.init(store, Certificates.PASSWORD.toCharArray());
+      trust = TrustManagerFactory.getInstance("PKIX");
+      trust.init(store);
+      context = SSLContext.getInstance("TLS");
+      context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
     } catch (GeneralSecurityException e) {
       throw new IOException(e);
     }
-  }
-
-  private static SSLContext context(KeyStore store) throws GeneralSecurityException {
-    KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
-    keys.init(store, Certificates.PASSWORD.toCharArray());
-    TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-    trust.init(store);
-    SSLContext context = SSLContext.getInstance("TLS");
-    context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-    return context;
   }
 
   /** The members' ports for clients with TLS. */
@@ -68,46 +81,81 @@ public final class Tls {
     return addresses;
   }
 
+  /** Returns the address at which a member gets the load. */
+  InetSocketAddress forLoad(int id, InetSocketAddress plain) {
+    return use.isForAll() ? new TlsAddress(addresses.get(id - 1), this) : plain;
+  }
+
   /** Returns an engine that makes a full handshake: without a peer's name, it can't resume. */
   public SSLEngine newEngine(boolean isClient) {
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(isClient);
     SSLParameters parameters = engine.getSSLParameters();
-    if (use == Use.ETCD_CLIENTS) {
+    if (use.isForEtcdClients()) {
       parameters.setApplicationProtocols(new String[] {"h2"});
     }
     engine.setSSLParameters(parameters);
     return engine;
   }
 
+  /** Returns what a client with gRPC's library needs. */
+  public ChannelCredentials credentials() {
+    return TlsChannelCredentials.newBuilder()
+        .keyManager(keys.getKeyManagers())
+        .trustManager(trust.getTrustManagers())
+        .build();
+  }
+
+  /** Returns what kube-apiserver needs. */
+  public String[] kubernetesFlags() {
+    return new String[] {
+      "--etcd-cafile=" + certificate, "--etcd-certfile=" + certificate, "--etcd-keyfile=" + key
+    };
+  }
+
   /** Adds TLS to the lines of a member's {@code zoo.cfg}. */
   void configure(int id, List<String> lines) {
-    String prefix = use == Use.MEMBERS ? "ssl.quorum." : "ssl.";
-    lines.add(prefix + "keyStore.location=" + key);
-    lines.add(prefix + "trustStore.location=" + certificate);
-    lines.add(prefix + "clientAuth=" + (use == Use.MEMBERS ? "need" : "none"));
-    switch (use) {
-      case MEMBERS -> lines.add("sslQuorum=true");
-      case ZOOKEEPER_CLIENTS -> {
-        lines.add("serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory");
-        lines.add("secureClientPortAddress=127.0.0.1");
-        lines.add("secureClientPort=" + addresses.get(id - 1).getPort());
-      }
-      case ETCD_CLIENTS ->
-          lines.replaceAll(line ->
-              line.replaceFirst("^etcdClientPort=(.*)", "etcdClientUrls=" + clientUrls(id, "$1")));
+    if (use.isForMembers() && addresses.size() > 1) {
+      addStores("ssl.quorum.", "need", lines);
+      lines.add("sslQuorum=true");
+    }
+    if (use != Use.MEMBERS) {
+      addStores("ssl.", use.isForAll() ? "need" : "none", lines);
+    }
+    if (use.isForEtcdClients()) {
+      lines.replaceAll(line ->
+          line.replaceFirst("^etcdClientPort=(.*)", "etcdClientUrls=" + clientUrls(id, "$1")));
+    } else if (use != Use.MEMBERS) {
+      lines.add("serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory");
+      lines.add("secureClientPortAddress=127.0.0.1");
+      lines.add("secureClientPort=" + addresses.get(id - 1).getPort());
     }
   }
 
+  private void addStores(String prefix, String clientAuth, List<String> lines) {
+    lines.add(prefix + "keyStore.location=" + key);
+    lines.add(prefix + "trustStore.location=" + certificate);
+    lines.add(prefix + "clientAuth=" + clientAuth);
+  }
+
   Command etcd(List<MemberPorts> ports, int id, Path data) {
-    String prefix = use == Use.MEMBERS ? "--peer-" : "--";
-    String urls = clientUrls(id, Integer.toString(ports.get(id - 1).client()));
     Command command =
-        use == Use.MEMBERS
-            ? EtcdCommand.of(ports, id, data, "http", "https")
-                .with("--peer-trusted-ca-file=" + certificate, "--peer-client-cert-auth")
-            : EtcdCommand.of(ports, id, data, "http").with("--listen-client-urls=" + urls);
-    return command.with(prefix + "key-file=" + key, prefix + "cert-file=" + certificate);
+        EtcdCommand.of(ports, id, data, "http", use.isForMembers() ? "https" : "http");
+    if (use.isForMembers()) {
+      command = withFiles(command, "--peer-", true);
+    }
+    if (use.isForEtcdClients()) {
+      String urls = clientUrls(id, Integer.toString(ports.get(id - 1).client()));
+      command = withFiles(command, "--", use.isForAll()).with("--listen-client-urls=" + urls);
+    }
+    return command;
+  }
+
+  private Command withFiles(Command etcd, String prefix, boolean needsCertificates) {
+    Command command = etcd.with(prefix + "key-file=" + key, prefix + "cert-file=" + certificate);
+    return needsCertificates
+        ? command.with(prefix + "trusted-ca-file=" + certificate, prefix + "client-cert-auth")
+        : command;
   }
 
   private String clientUrls(int id, String plainPort) {

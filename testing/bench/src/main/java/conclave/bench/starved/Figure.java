@@ -48,7 +48,7 @@ enum Figure {
         .toList();
   }
 
-  private boolean appliesTo(Row row) {
+  boolean appliesTo(Row row) {
     return switch (this) {
       case WRITES, LOAD_FAILURES -> !row.hasHerd();
       case HERD_ENDED, HERD_MISSING, HERD_BACK, HERD_DELAY -> row.hasHerd();

@@ -12,9 +12,11 @@ import org.jspecify.annotations.Nullable;
  * Runs each row on a new ensemble whose CPU is limited.
  *
  * @param cores the limit of each server, 0 for none; null for the default of each row
+ * @param herd the number of clients that reconnect at once
  */
-public record StarvedScenario(List<Row> rows, @Nullable Double cores, Duration measured)
+public record StarvedScenario(List<Row> rows, @Nullable Double cores, int herd, Duration measured)
     implements Scenario {
+  public static final int HERD = 500;
 
   @Override
   public boolean measure(List<Bench> round) throws InterruptedException {
@@ -22,7 +24,7 @@ public record StarvedScenario(List<Row> rows, @Nullable Double cores, Duration m
     for (Row row : rows) {
       for (Bench bench : round) {
         if (row.api.isServedBy(bench.implementation())) {
-          isComplete &= bench.attempt(() -> Trial.run(bench, row, coresOf(row), measured));
+          isComplete &= bench.attempt(() -> Trial.run(bench, row, coresOf(row), herd, measured));
         }
       }
     }

@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 /** One run of a row on one ensemble. The servers are throttled only during the load. */
 final class Trial implements AutoCloseable {
   private static final int MEMBERS = 3;
-  private static final int HERD = 500;
 
   /** For how long the load continues after the measurement, until a follower has restarted. */
   private static final Duration RESTART_GRACE = Duration.ofSeconds(20);
 
   private final Row row;
   private final double cores;
+  private final int herdSize;
   private final ServerGroup servers;
   private final Clients calm;
   private final Clients herd;
@@ -34,20 +34,21 @@ final class Trial implements AutoCloseable {
   private final List<CpuThrottle> throttles = new ArrayList<>();
   private final Map<Figure, Number> figures = new EnumMap<>(Figure.class);
 
-  private Trial(Row row, double cores, ServerGroup servers) {
+  private Trial(Row row, double cores, int herdSize, ServerGroup servers) {
     this.row = row;
     this.cores = cores;
+    this.herdSize = herdSize;
     this.servers = servers;
     calm = new Clients(row.api, servers, "127.0.0.2");
     herd = new Clients(row.api, servers, "127.0.0.1");
   }
 
-  static void run(Bench bench, Row row, double cores, Duration measured)
+  static void run(Bench bench, Row row, double cores, int herdSize, Duration measured)
       throws IOException, InterruptedException {
     Tls.Use use = row.tls();
     Tls tls = use == null ? null : new Tls(use, bench.freshDirectory(), MEMBERS);
     try (ServerGroup servers = row.api.start(bench.with(row.pod(cores), tls));
-        Trial trial = new Trial(row, cores, servers)) {
+        Trial trial = new Trial(row, cores, herdSize, servers)) {
       bench.note("%s runs in %s", row, servers.members().get(0).home().resolveSibling(""));
       try {
         trial.measure(row.hasHerd() ? tls : null, bench.settings().warmUp(), measured);
@@ -64,7 +65,7 @@ final class Trial implements AutoCloseable {
     calm.open(IntStream.range(0, MEMBERS).filter(member -> member != restarted));
     if (herdTls != null) {
       Clients.warmUpHandshakes(herdTls);
-      herd.open(IntStream.range(0, HERD).map(client -> client % MEMBERS));
+      herd.open(IntStream.range(0, herdSize).map(client -> client % MEMBERS));
     }
     long epoch = Leaders.epochOf(servers);
     for (ServerProcess member : servers.members()) {
@@ -98,11 +99,11 @@ final class Trial implements AutoCloseable {
     long beganNanos = System.nanoTime();
     List<Long> returns = herd.reconnect(tls);
     Thread.sleep(measured.toMillis());
-    int missing = HERD - returns.size();
+    int missing = herdSize - returns.size();
     figures.put(Figure.HERD_MISSING, missing);
     figures.put(Figure.HERD_DELAY, herd.longestDelayMs());
     if (missing == 0) {
-      figures.put(Figure.HERD_BACK, (returns.get(HERD - 1) - beganNanos) / 1e9);
+      figures.put(Figure.HERD_BACK, (returns.get(herdSize - 1) - beganNanos) / 1e9);
     }
   }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Load alone costs no election, and no calm client's session or lease. */
+/** Load alone costs no election, and no session or lease of a calm client or of a herd. */
 @Tag("slow")
 @Tag("alone")
 @Timeout(600)
@@ -41,18 +41,29 @@ final class StarvedTest {
   @ParameterizedTest
   @EnumSource(Row.class)
   void twoOfThreeRunsPass(Row row) throws Exception {
+    assertTwoOfThreeRunsPass(row, StarvedScenario.HERD);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LEASES", "SESSIONS"})
+  void aHerdOfAThousandClientsReturns(Row row) throws Exception {
+    assertTwoOfThreeRunsPass(row, 1_000);
+  }
+
+  private void assertTwoOfThreeRunsPass(Row row, int herd) throws Exception {
     int passes = 0;
     for (int runs = 0; passes < 2 && runs - passes < 2; runs++) {
-      passes += run(row, runs + 1) ? 1 : 0;
+      passes += run(row, herd, runs + 1) ? 1 : 0;
     }
 
+    System.out.print(progress.toString(StandardCharsets.UTF_8));
     assertThat(passes)
         .as("passed runs:%n%s", progress.toString(StandardCharsets.UTF_8))
         .isEqualTo(2);
   }
 
   /** Runs a row, and returns whether it has passed. */
-  private boolean run(Row row, int round) throws Exception {
+  private boolean run(Row row, int herd, int round) throws Exception {
     Results results = new Results(directory.resolve("results.jsonl"), "test");
     Path home = Files.createTempDirectory(directory, "run-");
     PrintStream out = new PrintStream(progress, true, StandardCharsets.UTF_8);
@@ -66,8 +77,9 @@ final class StarvedTest {
             Settings.quick(),
             results,
             out);
-    return new StarvedScenario(List.of(row), null, MEASURED).measure(List.of(bench))
-        && Stream.of(Figure.ELECTIONS, Figure.CALM_ENDED)
+    return new StarvedScenario(List.of(row), null, herd, MEASURED).measure(List.of(bench))
+        && Stream.of(Figure.ELECTIONS, Figure.CALM_ENDED, Figure.HERD_ENDED, Figure.HERD_MISSING)
+            .filter(figure -> figure.appliesTo(row))
             .map(figure -> results.median(Implementation.CONCLAVE, figure.of(row)))
             .allMatch(count -> count.orElseThrow() == 0);
   }

@@ -43,7 +43,8 @@ public final class Consoles {
       throws IOException {
     ConsoleSettings settings = config.ports().console();
     ServerConfig.Tls ofPort = TlsPort.CONSOLE.settings(config);
-    ClientTls stores = ofPort == null ? null : ClientTls.forOperators(ofPort, () -> config);
+    ClientTls stores =
+        ofPort == null ? null : ClientTls.forOperators("the console", ofPort, () -> config);
     Optional.ofNullable(stores).ifPresent(checks);
     HttpPort.Tls tls = stores == null ? null : stores::newHandler;
     Function<Listener, ConsoleOptions> at =

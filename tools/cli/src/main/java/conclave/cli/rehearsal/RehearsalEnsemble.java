@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The part of {@link Rehearsal} for elections, hand-overs and etcd's keys. Without these classes in
- * the archive, clients wait while a member loads them in its first hand-over.
+ * The part of {@link Rehearsal} for elections, hand-overs, TLS and etcd's keys. Without these
+ * classes in the archive, clients wait while a member loads them in its first hand-over.
  */
 final class RehearsalEnsemble {
   private static final int MEMBERS = 3;
@@ -25,12 +25,13 @@ final class RehearsalEnsemble {
   private RehearsalEnsemble() {}
 
   /** A failure is only reported, because the archive is useful without these classes. */
-  static void run(Program program, Path directory) {
+  static void run(Program program, Path directory) throws InterruptedException {
+    String tls = RehearsalTls.settings(directory);
     List<ConclaveServer> members = new ArrayList<>();
     try {
       List<Integer> ports = freePorts();
       for (int id = 1; id <= MEMBERS; id++) {
-        members.add(start(directory.resolve("member" + id), id, ports));
+        members.add(start(directory.resolve("member" + id), id, ports, tls));
       }
       if (write(program, members)) {
         for (ConclaveServer member : members) {
@@ -67,7 +68,7 @@ final class RehearsalEnsemble {
     return true;
   }
 
-  private static ConclaveServer start(Path data, int id, List<Integer> ports)
+  private static ConclaveServer start(Path data, int id, List<Integer> ports, String tls)
       throws IOException, ConfigException {
     Files.writeString(Files.createDirectory(data).resolve("myid"), id + "\n");
     StringBuilder settings =
@@ -83,6 +84,7 @@ final class RehearsalEnsemble {
             syncLimit=2
             """
                 .formatted(data, port(ports, id, 0), port(ports, id, 1)));
+    settings.append(tls);
     for (int other = 1; other <= MEMBERS; other++) {
       settings.append(
           "server.%s=127.0.0.1:%s:%s\n"
