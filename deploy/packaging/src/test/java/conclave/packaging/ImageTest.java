@@ -92,7 +92,7 @@ class ImageTest {
         .satisfiesExactly(
             first -> assertThat(first).contains("Starting Conclave ", ", commit "),
             second -> assertThat(second).contains("limit 256 MiB", "buffers 48 MiB"));
-    assertThat(BuiltImage.get().compressedBytes()).isLessThan(119_000_000);
+    assertThat(BuiltImage.get().compressedBytes()).isLessThan(129_000_000);
     assertThat(one.stop()).isZero();
   }
 

@@ -7,6 +7,7 @@ import conclave.harness.ChildProcess;
 import conclave.harness.Command;
 import conclave.harness.Command.Result;
 import conclave.harness.FreePorts;
+import conclave.harness.Issuer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,9 +53,20 @@ class ScriptsTest {
   @Test
   void nativeLibrariesNeedNoTemporaryFolder() throws Exception {
     int port = FreePorts.next();
+    Issuer.root("CN=ca", Issuer.FAR_FUTURE)
+        .issue(dir.resolve("key.pem"), "CN=a", Issuer.FAR_FUTURE);
     Files.writeString(
         dir.resolve("zoo.cfg"),
-        "dataDir=data\nclientPortAddress=127.0.0.1\nclientPort=%d\nadmin.enableServer=false\nsnapshot.compression.method=snappy\n"
+        """
+        dataDir=data
+        clientPortAddress=127.0.0.1
+        clientPort=%d
+        admin.enableServer=false
+        snapshot.compression.method=snappy
+        client.portUnification=true
+        ssl.keyStore.location=key.pem
+        ssl.clientAuth=none
+        """
             .formatted(port));
     Map<String, String> flags = Map.of("JVMFLAGS", "-Djava.io.tmpdir=/dev/null");
     try (ChildProcess server =
@@ -64,10 +76,14 @@ class ScriptsTest {
       assertThat(listed.out()).as(server::log).contains("zookeeper");
       assertThat(Files.readAllLines(Path.of("/proc/" + server.pid() + "/maps")))
           .anyMatch(line -> line.matches(".*/lib/native/.*native_epoll.*"))
-          .anyMatch(line -> line.matches(".*/lib/native/.*snappyjava.*"));
+          .anyMatch(line -> line.matches(".*/lib/native/.*snappyjava.*"))
+          .anyMatch(line -> line.matches(".*/lib/native/.*tcnative.*"));
+      assertThat(server.log()).contains("TLS for clients uses BoringSSL.");
     }
     try (Stream<Path> files = Files.walk(BIN.resolveSibling("lib/native"))) {
-      assertThat(files.filter(Files::isRegularFile)).as("two libraries, two processors").hasSize(4);
+      assertThat(files.filter(Files::isRegularFile))
+          .as("three libraries, two processors")
+          .hasSize(6);
     }
   }
 

@@ -29,10 +29,12 @@ import conclave.bench.scenario.Scenario;
 import conclave.bench.scenario.Settings;
 import conclave.bench.scenario.Size;
 import conclave.bench.servers.EnsembleProcesses;
+import conclave.bench.servers.EtcdServers;
 import conclave.bench.servers.Implementation;
 import conclave.bench.servers.LaunchOptions;
 import conclave.bench.servers.Launcher;
 import conclave.bench.servers.ServerProcess;
+import conclave.bench.servers.TlsAddress;
 import conclave.harness.ChildProcess;
 import conclave.harness.Command;
 import conclave.harness.Jvm;
@@ -94,6 +96,22 @@ final class ScenariosTest {
     assertThat(isComplete).as(progress.toString(StandardCharsets.UTF_8)).isTrue();
     assertThat(results.ratiosToBaseline(rate)).singleElement().matches(ratio -> ratio > 0);
     assertThat(ProcessHandle.current().children()).isEmpty();
+  }
+
+  @Test
+  void bothApisAreMeasuredWithTls() throws Exception {
+    Results results = new Results(directory.resolve("results.jsonl"), "test");
+    Launcher launcher = launcher(JAVA_HOME, SERVER).withTlsForAll();
+
+    boolean isComplete =
+        new EverydayScenario(List.of(Api.values()), 1, 1)
+            .measure(round(launcher, results).subList(1, 2));
+
+    assertThat(isComplete).as(progress.toString(StandardCharsets.UTF_8)).isTrue();
+    try (EtcdServers servers = round(launcher, results).get(1).startForEtcdClients(Size.THREE)) {
+      assertThat(servers.addresses()).hasOnlyElementsOfType(TlsAddress.class);
+      assertThat(servers.members().get(0).log()).contains("TLS between servers uses");
+    }
   }
 
   @Test
@@ -257,17 +275,23 @@ final class ScenariosTest {
 
   private List<Bench> round(Path javaHome, List<String> baseline, Results results)
       throws IOException {
-    Launcher launcher =
-        new Launcher(
-            new LaunchOptions(
-                javaHome,
-                "1g",
-                List.of("forceSync=no"),
-                directory,
-                List.of(),
-                SERVER,
-                baseline,
-                List.of()));
+    return round(launcher(javaHome, baseline), results);
+  }
+
+  private Launcher launcher(Path javaHome, List<String> baseline) {
+    return new Launcher(
+        new LaunchOptions(
+            javaHome,
+            "1g",
+            List.of("forceSync=no"),
+            directory,
+            List.of(),
+            SERVER,
+            baseline,
+            List.of()));
+  }
+
+  private List<Bench> round(Launcher launcher, Results results) throws IOException {
     Duration none = Duration.ZERO;
     Settings settings =
         new Settings(

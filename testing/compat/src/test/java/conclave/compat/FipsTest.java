@@ -124,7 +124,10 @@ class FipsTest extends CompanyFixture {
     withBcfks("backup create --config 127.0.0.1/zoo.cfg repository");
     ensemble.servers.values().forEach(ChildProcess::stop);
     assertThat(ensemble.servers.values())
-        .noneMatch(each -> each.log().contains("bouncycastle.jsse"));
+        .noneMatch(each -> each.log().contains("bouncycastle.jsse"))
+        .noneMatch(each -> each.log().contains("uses BoringSSL"))
+        .allMatch(
+            each -> each.log().contains("uses the JDK, because the JVM has the security provider"));
     restoreOnEmptyDisks();
     startAll();
 

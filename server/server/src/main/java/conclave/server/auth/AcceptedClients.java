@@ -5,7 +5,6 @@ import conclave.server.config.ServerConfig.ClientAuth;
 import conclave.server.config.ServerConfig.Tls;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
 import java.net.InetSocketAddress;
 import java.security.KeyStore;
@@ -101,7 +100,7 @@ record AcceptedClients(
   }
 
   /** Returns the handler for a connection, which records the client's certificate. */
-  SslHandler newHandler(
+  CheckedSslHandler newHandler(
       ByteBufAllocator allocator,
       InetSocketAddress remote,
       boolean offersHttp2,
@@ -113,7 +112,8 @@ record AcceptedClients(
     String host =
         remote.getAddress() == null ? remote.getHostString() : remote.getAddress().getHostAddress();
     TlsSide used = offersHttp2 ? Objects.requireNonNull(http2Side) : side;
-    SslHandler handler = used.newHandler(allocator, host, remote.getPort(), steps, waiting, at);
+    CheckedSslHandler handler =
+        used.newHandler(allocator, host, remote.getPort(), steps, waiting, at);
     Future<Channel> handshake = handler.handshakeFuture();
     handshake.addListener(ended -> {
       steps.cancel();

@@ -1,5 +1,6 @@
 package conclave.server.auth;
 
+import conclave.http.SocketShare;
 import conclave.server.auth.CertificateVerdict.Admitted;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -42,13 +44,23 @@ final class CheckedSslHandler extends HelloHandler {
         throws CertificateException, TlsException;
   }
 
+  private static final SocketShare UNLIMITED = SocketShare.unlimited();
+  private static final String NO_MEMORY =
+      "this server has all TLS connections that fit into its memory. Raise its memory limit, or -XX:MaxDirectMemorySize";
+
   private final Check check;
   private final Promise<Channel> checked = ImmediateEventExecutor.INSTANCE.newPromise();
+  private SocketShare share = UNLIMITED;
   private volatile Admitted admitted = Admitted.WITHOUT_NAME;
 
   CheckedSslHandler(SSLEngine engine, Executor tasks, Check check) {
     super(engine, tasks);
     this.check = check;
+  }
+
+  /** Refuses the connection unless it fits into this share. Call it before the handler is added. */
+  void limitBy(SocketShare connections) {
+    share = connections;
   }
 
   Admitted admitted() {
@@ -101,6 +113,14 @@ final class CheckedSslHandler extends HelloHandler {
     private final Queue<Object> held = new ArrayDeque<>();
     private boolean isChecking;
     private boolean hasPausedReading;
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+      if (!share.takeFor(context.channel())) {
+        // The handlers that report the refusal aren't added yet.
+        context.executor().execute(() -> decide(context, new SSLException(NO_MEMORY)));
+      }
+    }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {

@@ -1,6 +1,8 @@
 package conclave.server.auth;
 
+import conclave.http.SocketShare;
 import conclave.server.admin.ClientCertificate;
+import conclave.server.config.HeapShares;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ServerConfig.Tls;
 import conclave.server.names.HostResolver;
@@ -36,6 +38,9 @@ public final class ClientTls implements AutoCloseable {
           threads.computing(),
           Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
           () -> System.nanoTime() / 1_000_000);
+
+  private final SocketShare connections =
+      new SocketShare(HeapShares.OF_THIS_JVM.tlsConnections(), client -> {});
 
   private final HostResolver resolver;
   private volatile WithdrawalGate.@Nullable Port gate;
@@ -148,9 +153,12 @@ public final class ClientTls implements AutoCloseable {
       InetSocketAddress remote,
       boolean offersHttp2,
       CertificateRules.Port port) {
-    return context.apply(clients ->
-        clients.newHandler(
-            allocator, remote, offersHttp2, handshakes, threads.waiting(), port, presented));
+    CheckedSslHandler handler =
+        context.apply(clients ->
+            clients.newHandler(
+                allocator, remote, offersHttp2, handshakes, threads.waiting(), port, presented));
+    handler.limitBy(connections);
+    return handler;
   }
 
   /**

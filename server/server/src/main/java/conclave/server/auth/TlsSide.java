@@ -6,7 +6,6 @@ import conclave.server.auth.CertificateVerdict.Admitted;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilder;
@@ -71,7 +70,7 @@ final class TlsSide implements AutoCloseable {
    * @param tasks runs the handshake's computations
    * @param waiting runs the checks of revocations, which block
    */
-  synchronized SslHandler newHandler(
+  synchronized CheckedSslHandler newHandler(
       ByteBufAllocator allocator,
       String host,
       int port,
@@ -80,7 +79,7 @@ final class TlsSide implements AutoCloseable {
       CertificateRules.Port at) {
     SslContext used = context;
     SSLEngine engine = used.newEngine(allocator, host, port);
-    SslHandler handler =
+    CheckedSslHandler handler =
         new CheckedSslHandler(
             engine,
             tasks,

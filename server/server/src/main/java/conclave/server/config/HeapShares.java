@@ -57,6 +57,14 @@ public record HeapShares(long heapBytes, long directBytes) {
     return directBytes / 5 * 3;
   }
 
+  /**
+   * The most TLS connections of clients. Each takes up to 8 KiB of BoringSSL's memory, which no
+   * limit of the JVM covers, so together they take at most half as much as the network buffers.
+   */
+  public int tlsConnections() {
+    return (int) Math.min(Integer.MAX_VALUE, directBytes / (16 << 10));
+  }
+
   /** Requests, watchers and unsent replies of etcd's port. */
   public long etcdPortBytes() {
     return Math.min(heapBytes / 8, directBytes / 10 * 3);

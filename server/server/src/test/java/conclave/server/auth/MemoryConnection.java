@@ -34,11 +34,11 @@ final class MemoryConnection implements AutoCloseable {
     }
   }
 
-  static SslHandler handler(TlsSide side) {
+  static CheckedSslHandler handler(TlsSide side) {
     return handler(side, ImmediateExecutor.INSTANCE, null);
   }
 
-  static SslHandler handler(TlsSide side, Executor tasks, WithdrawalGate.Port gate) {
+  static CheckedSslHandler handler(TlsSide side, Executor tasks, WithdrawalGate.Port gate) {
     return side.newHandler(
         UnpooledByteBufAllocator.DEFAULT,
         "127.0.0.2",

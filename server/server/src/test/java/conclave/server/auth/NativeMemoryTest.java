@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import conclave.harness.Issuer;
+import conclave.http.SocketShare;
 import conclave.server.config.ServerConfig.Tls;
 import conclave.server.config.ZooCfg;
 import io.netty.handler.ssl.SslContext;
@@ -119,6 +120,27 @@ class NativeMemoryTest {
     }
 
     assertReleased();
+  }
+
+  @Test
+  void aConnectionBeyondTheLimitIsRefusedUntilAnotherCloses() {
+    SocketShare one = new SocketShare(1, client -> {});
+    try (MemoryConnection first = connectWithin(one);
+        MemoryConnection second = connectWithin(one)) {
+      assertThat(first.carriesData()).isTrue();
+      assertThat(second.carriesData()).isFalse();
+      assertThat(second.serverTls.handshakeFuture().cause()).hasMessageContaining("its memory");
+    }
+    try (MemoryConnection third = connectWithin(one)) {
+      assertThat(third.carriesData()).isTrue();
+    }
+    assertReleased();
+  }
+
+  private MemoryConnection connectWithin(SocketShare share) {
+    CheckedSslHandler handler = MemoryConnection.handler(server());
+    handler.limitBy(share);
+    return new MemoryConnection(MemoryConnection.handler(clients.get(1)), handler);
   }
 
   @Test

@@ -9,10 +9,6 @@ import conclave.protocol.Id;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ZooCfg;
 import conclave.state.AclRules;
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.UnpooledByteBufAllocator;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.ssl.SslHandler;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -123,31 +119,16 @@ class StoreFormsTest {
   /** Returns the client's subject after a handshake in memory; null if the server refuses it. */
   private static String clientSeenBy(ServerConfig.Tls server, ServerConfig.Tls client)
       throws Exception {
-    SslHandler accepting =
-        TlsContext.accepting(server, new TlsMaterial(RenewalChecks.OF_CLIENT), null)
-            .context
-            .newHandler(UnpooledByteBufAllocator.DEFAULT);
-    EmbeddedChannel serverSide = new EmbeddedChannel(accepting);
-    EmbeddedChannel clientSide =
-        new EmbeddedChannel(
-            TlsContext.connecting(client, new TlsMaterial(RenewalChecks.OF_CLIENT), null)
-                .context
-                .newHandler(UnpooledByteBufAllocator.DEFAULT));
-    try {
-      for (int round = 0; round < 10; round++) {
-        pass(clientSide, serverSide);
-        pass(serverSide, clientSide);
-      }
-    } catch (RuntimeException refused) {
-      assertThat(refused).hasMessageContaining("SSLHandshakeException");
-      return null;
-    }
-    return ClientTls.certificateOf(accepting).getSubjectX500Principal().getName();
-  }
-
-  private static void pass(EmbeddedChannel from, EmbeddedChannel to) {
-    for (ByteBuf bytes = from.readOutbound(); bytes != null; bytes = from.readOutbound()) {
-      to.writeInbound(bytes);
+    try (TlsSide accepting =
+            TlsContext.accepting(server, new TlsMaterial(RenewalChecks.OF_CLIENT), null);
+        TlsSide connecting =
+            TlsContext.connecting(client, new TlsMaterial(RenewalChecks.OF_CLIENT), null);
+        MemoryConnection connection =
+            new MemoryConnection(
+                MemoryConnection.handler(connecting), MemoryConnection.handler(accepting))) {
+      return connection.carriesData()
+          ? ClientTls.certificateOf(connection.serverTls).getSubjectX500Principal().getName()
+          : null;
     }
   }
 

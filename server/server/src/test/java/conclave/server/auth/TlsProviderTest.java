@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.AfterEach;
@@ -174,6 +175,11 @@ class TlsProviderTest {
             "TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA",
             "TLS_ECDHE_RSA_WITH_AES_128_CBC_SHA256",
             "TLS_ECDHE_RSA_WITH_AES_256_CBC_SHA384")) {
+      if (!List.of(SSLContext.getDefault().getDefaultSSLParameters().getCipherSuites())
+          .contains(suite)) {
+        // The policy of some JDKs disables DHE.
+        continue;
+      }
       assertThat(admitsSuite(boringSsl, suite)).as(suite).isEqualTo(admitsSuite(jdk, suite));
       assertThat(admitsSuite(server("ssl.ciphersuites=" + suite), suite)).as(suite).isTrue();
     }
