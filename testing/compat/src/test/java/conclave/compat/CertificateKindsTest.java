@@ -132,13 +132,7 @@ class CertificateKindsTest {
   }
 
   @ParameterizedTest(name = "lists: {0}, tickets: {1}, provider: {2}")
-  @CsvSource({
-    "true, true, auto",
-    "true, false, auto",
-    "false, true, auto",
-    "true, true, JDK",
-    "true, false, JDK"
-  })
+  @CsvSource({"true, true, auto", "true, false, auto", "false, true, auto", "true, true, JDK"})
   void everyPortOfAMemberDoesWhatTheReportSays(
       boolean hasLists, boolean hasTickets, String provider) throws Exception {
     Files.writeString(Files.createDirectory(dir.resolve("data")).resolve("myid"), "1");

@@ -74,8 +74,7 @@ final class NettyContexts {
     SslContext context = null;
     try {
       context = builder.build();
-      if (context.sessionContext() instanceof OpenSslSessionContext sessions
-          && !"false".equals(System.getProperty("jdk.tls.server.enableSessionTicketExtension"))) {
+      if (context.sessionContext() instanceof OpenSslSessionContext sessions) {
         // Enables tickets for TLS 1.2, too. BoringSSL creates and rotates their keys.
         sessions.setTicketKeys();
       }

@@ -39,6 +39,8 @@ record TlsProvider(boolean isNative, String description, boolean isUnwanted) {
 
   private static final int MAX_RSA_BITS = 8192;
 
+  private static final String TICKETS = "jdk.tls.server.enableSessionTicketExtension";
+
   /** Restrictions that BoringSSL would ignore. */
   private static final List<String> JDK_PROPERTIES =
       List.of(
@@ -125,6 +127,10 @@ record TlsProvider(boolean isNative, String description, boolean isUnwanted) {
   }
 
   private static Optional<String> jdkProperty() {
+    if ("false".equalsIgnoreCase(System.getProperty(TICKETS))) {
+      return Optional.of(
+          "BoringSSL resumes TLSv1.3 only by tickets, which " + TICKETS + " disables");
+    }
     return JDK_PROPERTIES.stream()
         .filter(name -> System.getProperty(name) != null)
         .findFirst()
