@@ -1,6 +1,8 @@
 package conclave.server.auth;
 
+import conclave.http.SocketShare;
 import conclave.server.admin.ClientCertificate;
+import conclave.server.config.HeapShares;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ServerConfig.Tls;
 import conclave.server.names.HostResolver;
@@ -37,6 +39,9 @@ public final class ClientTls implements AutoCloseable {
           Math.max(1, Runtime.getRuntime().availableProcessors() / 2),
           () -> System.nanoTime() / 1_000_000);
 
+  private final SocketShare connections =
+      new SocketShare(HeapShares.OF_THIS_JVM.tlsConnections(), client -> {});
+
   private final HostResolver resolver;
   private volatile WithdrawalGate.@Nullable Port gate;
   private final @Nullable MemberCertificates members;
@@ -57,13 +62,21 @@ public final class ClientTls implements AutoCloseable {
 
   /** Loads the stores of a member's ports for clients, which also admit the members. */
   public static ClientTls forClients(ServerConfig config) throws TlsException {
-    return new ClientTls(config.clientTls(), NameService.SYSTEM, config, true);
+    ClientTls ports = new ClientTls(config.clientTls(), NameService.SYSTEM, config, true);
+    ports.context.logProviders("for clients");
+    return ports;
   }
 
-  /** Loads the stores of a member's AdminServer or console. */
-  public static ClientTls forOperators(Tls tls, Supplier<ServerConfig> config) throws TlsException {
+  /**
+   * Loads the stores of a member's AdminServer or console.
+   *
+   * @param name of the port, for the log
+   */
+  public static ClientTls forOperators(String name, Tls tls, Supplier<ServerConfig> config)
+      throws TlsException {
     ClientTls port = new ClientTls(tls, NameService.SYSTEM, config.get(), false);
     port.followMembers(config);
+    port.context.logProviders("for " + name);
     return port;
   }
 
@@ -82,10 +95,12 @@ public final class ClientTls implements AutoCloseable {
         tls.clientHostnameVerification()
             ? new HostCheck(tls.allowReverseDnsLookup(), Set::of, resolver)
             : null;
+    boolean hasHttp2 = trustsMembers && config != null && config.ports().etcd().usesTls();
     this.context =
         new ReloadedContext<>(
             checks,
-            material -> AcceptedClients.create(tls, material, hosts, members, trustsMembers));
+            material ->
+                AcceptedClients.create(tls, material, hosts, members, trustsMembers, hasHttp2));
     if (tls.certReload()) {
       threads.watch(context::reloadIfChanged);
     }
@@ -118,22 +133,32 @@ public final class ClientTls implements AutoCloseable {
 
   /** The handler for a connection to a TLS port; must be first in the pipeline. */
   public SslHandler newHandler(ByteBufAllocator allocator, InetSocketAddress remote) {
-    return newHandler(allocator, remote, new CertificateRules.Port(gate, identities::ofClient));
+    return newHandler(
+        allocator, remote, false, new CertificateRules.Port(gate, identities::ofClient));
   }
 
-  /** Like {@link #newHandler}, for a port on which a certificate names a user of etcd. */
-  public SslHandler newEtcdHandler(ByteBufAllocator allocator, InetSocketAddress remote) {
-    return newHandler(allocator, remote, new CertificateRules.Port(gate, identities::ofEtcdClient));
+  /**
+   * Like {@link #newHandler}, for a port on which a certificate names a user of etcd.
+   *
+   * @param offersHttp2 whether the port serves HTTP/2
+   */
+  public SslHandler newEtcdHandler(
+      ByteBufAllocator allocator, InetSocketAddress remote, boolean offersHttp2) {
+    return newHandler(
+        allocator, remote, offersHttp2, new CertificateRules.Port(gate, identities::ofEtcdClient));
   }
 
   private SslHandler newHandler(
-      ByteBufAllocator allocator, InetSocketAddress remote, CertificateRules.Port port) {
-    String host =
-        remote.getAddress() == null ? remote.getHostString() : remote.getAddress().getHostAddress();
-    return context
-        .get()
-        .newHandler(
-            allocator, host, remote.getPort(), handshakes, threads.waiting(), port, presented);
+      ByteBufAllocator allocator,
+      InetSocketAddress remote,
+      boolean offersHttp2,
+      CertificateRules.Port port) {
+    CheckedSslHandler handler =
+        context.apply(clients ->
+            clients.newHandler(
+                allocator, remote, offersHttp2, handshakes, threads.waiting(), port, presented));
+    handler.limitBy(connections);
+    return handler;
   }
 
   /**
@@ -189,5 +214,6 @@ public final class ClientTls implements AutoCloseable {
   public void close() {
     threads.close();
     resolver.close();
+    context.close();
   }
 }
