@@ -25,8 +25,8 @@ enum Growth {
 
   /**
    * Whether such a write is accepted beyond a limit, because an application needs it to elect a
-   * leader that cleans up. ACLs leave half of their memory to containers. Ephemerals are accepted
-   * even when the reserve is used up, from sessions that have few.
+   * leader that cleans up. ACLs leave half of their memory to containers. A session with few
+   * ephemerals gets another even when the reserve is used up, and a leak of them gets little of it.
    *
    * @param excessBytes beyond the limit, after the write
    * @param ownExcessBytes the part of that which isn't in other applications' use of the reserve
@@ -41,7 +41,9 @@ enum Growth {
           case ORDINARY -> false;
           case ACL -> ownExcessBytes <= electionBytes / 2;
           case CONTAINER -> ownExcessBytes <= electionBytes;
-          case EPHEMERAL -> MemoryLimit.isSmall(limitBytes, sessionBytes);
+          case EPHEMERAL ->
+              sessionBytes <= SMALL_ZNODE_BYTES
+                  || excessBytes <= electionBytes && MemoryLimit.isSmall(limitBytes, sessionBytes);
         };
   }
 }

@@ -13,12 +13,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A write is charged with the subtree that it enlarges. At each ancestor, the siblings are added
  * to the charge, but none with more than the charge so far. A child that exceeds the threshold
- * alone is never added. The write is in a <i>large branch</i> if the charge exceeds the threshold.
- * So a queue that is spread over many parents is charged with all of them, and a small neighbour
- * only with a few times its own size.
- *
- * <p>Charging an ancestor's whole size would stop the neighbours of a growing queue, because the
- * ancestor reaches each threshold before the queue does.
+ * alone is never added. So a queue that is spread over many parents is charged with all of them,
+ * and a small neighbour only with a few times its own size. Charging an ancestor's whole size would
+ * stop the neighbours of a growing queue, because the ancestor reaches each threshold first.
  *
  * <p>The parents above a floor are few, and are known singly. The first question finds them, and
  * the tree then reports each parent that crosses the floor. The other children count by their
@@ -74,20 +71,27 @@ final class LargeBranches {
   }
 
   /**
-   * Returns the large branch that contains a write, or null. That is the root if only the root's
-   * children together exceed the threshold.
+   * A branch whose charge exceeds the threshold.
+   *
+   * @param part the child on the write's path, if the branch is large only by subtrees that may
+   *     belong to different applications; otherwise null
+   */
+  record Large(Znode top, @Nullable Znode part) {}
+
+  /**
+   * Returns the deepest large branch that contains a write, or null.
    *
    * @param grown the znode that the write changes, or the parent of the one that it creates
    */
-  @Nullable Znode largeAbove(Znode grown, long moreBytes, long thresholdBytes) {
+  @Nullable Large above(Znode grown, long moreBytes, long thresholdBytes) {
     long chargeBytes = moreBytes;
-    Znode main = null;
     Znode below = null;
     for (Znode node = grown; node != null; below = node, node = node.parent) {
       chargeBytes = charge(node, below, chargeBytes, thresholdBytes);
-      main = main == null && chargeBytes > thresholdBytes / 2 ? node : main;
       if (chargeBytes > thresholdBytes) {
-        return node.parent == null ? node : main;
+        // Below the root, a parent of mostly leaves is one application's list.
+        boolean isList = node.parent != null && node.descendants() < 2L * node.childCount();
+        return new Large(node, isList ? null : below);
       }
     }
     return null;

@@ -255,7 +255,8 @@ final class Overlay {
     }
   }
 
-  private static long memoryBytes(PendingZnode node, int dataLength) {
+  /** Returns the memory of a znode with so much data, without its ACL and children. */
+  static long memoryBytes(PendingZnode node, int dataLength) {
     boolean hasOwner = node.owner != 0;
     return dataLength == ABSENT
         ? 0

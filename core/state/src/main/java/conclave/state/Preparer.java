@@ -357,6 +357,9 @@ final class Preparer {
     if (AclRules.isReserved(node.acl)) {
       return refuse(ErrorCode.NO_AUTH);
     }
+    if (memory.countsSessions()) {
+      memory.freed(caller, Overlay.memoryBytes(node, node.dataLength));
+    }
     overlay.remove(parent, node, zxid);
     return new Txn.Delete(OpCode.DELETE, path);
   }

@@ -491,6 +491,14 @@ public final class StateMachine {
     return ancestors.admit(path, ids);
   }
 
+  /** Whether a znode's ACL grants the ids any permission, or the znode is missing. */
+  public boolean admits(String path, List<Id> ids) {
+    List<Acl> acl = acl(path);
+    return acl == null
+        || config.skipAcl()
+        || AclRules.permits(acl, Acl.ALL, ids, config.authSchemes());
+  }
+
   /** Whether the ids are those of one of the {@link Administrators}. */
   public boolean isAdministrator(List<Id> ids) {
     return Administrators.include(ids, tree.acl(tree.root()), config.authSchemes());

@@ -19,11 +19,17 @@ import org.jspecify.annotations.Nullable;
  * accepted in large branches, too: see {@link Growth}.
  */
 final class TreeLimit {
-  /** The child of the root in which a session has last written, and what it has added elsewhere. */
-  private record Spread(Znode top, long bytes) {}
+  /**
+   * A session's writes in a full tree.
+   *
+   * @param part the only subtree of a large branch that it has written in; null if it has written
+   *     in several, or was refused
+   * @param bytes what it has added since then
+   */
+  private record Writer(@Nullable Znode part, long bytes) {}
 
   /** Sessions may come and go for as long as the tree is full. */
-  private static final int MAX_SPREADS = 10_000;
+  private static final int MAX_WRITERS = 10_000;
 
   private final TenantSpace tenants;
   private final StateLimits limits;
@@ -47,7 +53,7 @@ final class TreeLimit {
   private long electionBytes;
 
   /** By session, for the same time. */
-  private final Map<Long, Spread> spreads = new HashMap<>();
+  private final Map<Long, Writer> writers = new HashMap<>();
 
   TreeLimit(
       StateLimits limits,
@@ -76,6 +82,7 @@ final class TreeLimit {
   boolean refuses(String path, long moreBytes, Growth growth, Caller caller) {
     if (moreBytes <= 0) {
       shortenedBytes -= moreBytes;
+      freed(caller, -moreBytes);
       return false;
     }
     Keyspace keyspace = keys.get();
@@ -83,7 +90,7 @@ final class TreeLimit {
     long limit = limits.treeBytesBeside(keyspace.compactedBytes());
     if (total <= limit) {
       electionBytes = 0;
-      spreads.clear();
+      writers.clear();
       tenants.forgetLargest();
       return false;
     }
@@ -92,6 +99,8 @@ final class TreeLimit {
     if (large == null) {
       return false;
     }
+    Writer before = writers.get(caller.sessionId());
+    remember(caller, new Writer(null, before == null ? 0 : before.bytes));
     String what =
         limit == limits.maxTreeBytes()
             ? "bytes of all znodes (maxTreeBytes)"
@@ -123,33 +132,72 @@ final class TreeLimit {
     return null;
   }
 
-  /**
-   * The root is no application's branch, so that it is large doesn't stop its subtrees. It stops
-   * its own list of children from growing, and sessions that spread their data over its children.
-   */
+  /** Returns the large branch that a write would enlarge, or null. */
   private @Nullable Znode largeAbove(
       String path, long moreBytes, long limit, long excess, Caller caller) {
     Znode root = tree.root();
     tree.largeBranches.track(root, MemoryLimit.thresholdBytes(limit, limit));
     long threshold = MemoryLimit.thresholdBytes(limit, excess);
-    Znode large = tree.largeBranches.largeAbove(tree.nearest(path), moreBytes, threshold);
-    if (large != root) {
-      return large;
+    Znode grown = tree.nearest(path);
+    LargeBranches.Large large = tree.largeBranches.above(grown, moreBytes, threshold);
+    if (large == null) {
+      return keepsFilling(caller, null, moreBytes, limit) ? grown : null;
     }
-    int end = path.indexOf('/', 1);
-    Znode top = tree.nearest(end < 0 ? path : path.substring(0, end));
-    if (end < 0) {
+    if (large.top() == root && path.lastIndexOf('/') == 0) {
       // One application may have created all its siblings.
-      long bytes = moreBytes + (top == root ? 0 : top.bytes());
+      long bytes = moreBytes + (grown == root ? 0 : grown.bytes());
       return MemoryLimit.isSmall(limit, bytes * (root.childCount() + 1)) ? null : root;
     }
-    Spread before = spreads.getOrDefault(caller.sessionId(), new Spread(top, 0));
-    long spreadBytes = before.bytes + (before.top == top ? 0 : moreBytes);
-    if (spreads.size() >= MAX_SPREADS) {
-      spreads.clear();
+    // If each subtree has a writer of its own, they may still be one queue. It leaves the second
+    // half of the reserve to the other children of the root.
+    Znode part = large.part();
+    boolean mayBeShared =
+        part != null && (large.top() == root || excess <= MemoryLimit.reserveBytes(limit) / 2);
+    if (mayBeShared && !keepsFilling(caller, part, moreBytes, limit)) {
+      return null;
     }
-    spreads.put(caller.sessionId(), new Spread(top, spreadBytes));
-    return MemoryLimit.isSmall(limit, spreadBytes) ? null : root;
+    return part != null && part.subtreeBytes() > threshold / 2 ? part : large.top();
+  }
+
+  /**
+   * Counts a write, and returns whether its session has had its share of the reserve. Sizes can't
+   * tell the applications below {@code /svc} from a queue with many parents, or with a new parent
+   * for each day. But the queue's session moves between these parents.
+   *
+   * @param part the subtree of a large branch that the write is in, or null
+   */
+  private boolean keepsFilling(Caller caller, @Nullable Znode part, long moreBytes, long limit) {
+    Writer before = writers.get(caller.sessionId());
+    if (before == null && part != null) {
+      remember(caller, new Writer(part, 0));
+    }
+    if (before == null || before.part != null && (part == null || part == before.part)) {
+      return false;
+    }
+    boolean fits = MemoryLimit.isSmall(limit, before.bytes + moreBytes);
+    remember(caller, new Writer(null, before.bytes + (fits ? moreBytes : 0)));
+    return !fits;
+  }
+
+  /** Credits a session with what it deletes, so that it can keep replacing its own data. */
+  void freed(Caller caller, long bytes) {
+    if (!writers.isEmpty()) {
+      writers.computeIfPresent(
+          caller.sessionId(),
+          (_, before) -> new Writer(before.part, Math.max(0, before.bytes - bytes)));
+    }
+  }
+
+  /** Whether {@link #freed} has any effect. */
+  boolean countsSessions() {
+    return !writers.isEmpty();
+  }
+
+  private void remember(Caller caller, Writer writer) {
+    if (writers.size() >= MAX_WRITERS) {
+      writers.clear();
+    }
+    writers.put(caller.sessionId(), writer);
   }
 
   /** Applications often clean up with a multi that also records its progress. */

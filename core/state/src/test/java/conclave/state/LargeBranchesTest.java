@@ -11,6 +11,8 @@ import conclave.protocol.ErrorCode;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,7 +50,13 @@ class LargeBranchesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"2, /svc/q", "10, /svc/q", "50, /jobs/p", "1000, /svc/search/queue/p"})
+  @CsvSource({
+    "2, /svc/q",
+    "10, /svc/q",
+    "1000, /svc/q",
+    "50, /jobs/p",
+    "1000, /svc/search/queue/p"
+  })
   void severalQueuesStopAndTheOthersContinue(int count, String prefix) {
     shared.fill(count, i -> prefix + i);
 
@@ -70,10 +78,74 @@ class LargeBranchesTest {
   @Test
   void secondQueueThatBeginsInAFullTreeLeavesRoomForTheOthers() {
     shared.fill(QUEUE);
+    client.open(8);
+    client.as(8);
     shared.fill("/svc/mail/queue");
 
-    assertThat(shared.refused).containsExactly(QUEUE, "/svc/mail/queue");
+    assertThat(shared.refused).containsExactly(QUEUE, "/svc/mail");
     assertOthersContinue(0.1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6, 5", "2, 13", "26, 1"})
+  void applicationsBelowOneParentContinueWhateverTheirSum(int count, int percent) {
+    for (int i = 0; i < count; i++) {
+      shared.grow("/svc/app" + i, percent);
+    }
+    shared.fill(QUEUE);
+
+    for (int i = 0; i < count; i++) {
+      client.open(100 + i);
+      client.as(100 + i);
+      assertThat(shared.grow("/svc/app" + i, 3.0 / count)).isTrue();
+    }
+  }
+
+  @Test
+  void queueWithAWriterForEachParentLeavesHalfOfTheReserve() {
+    IntStream.range(0, 200).forEach(i -> client.open(100 + i));
+    shared.fill(200, i -> "/jobs/p" + i, i -> client.as(100 + i));
+
+    assertThat(client.state.treeBytes()).isLessThan(LIMIT + 7 * PERCENT);
+    assertOthersContinue(0.1);
+  }
+
+  @Test
+  void queueThatMovesToNewParentsGetsLittleMore() {
+    Stream.of(QUEUE, "/svc/search/day1", "/svc/search/day2", "/day3").forEach(shared::ensure);
+    Stream.of(QUEUE, "/svc/search/day1", "/svc/search/day2", "/day3").forEach(shared::fill);
+
+    assertThat(client.state.treeBytes()).isLessThan(LIMIT + 2 * PERCENT);
+    assertOthersContinue(1);
+  }
+
+  @Test
+  void refusedSessionCanKeepReplacingDataElsewhere() {
+    shared.fill(QUEUE);
+    client.as(7);
+    shared.grow("/rmstore/apps", 1);
+    client.as(Harness.SESSION);
+
+    for (int i = 0; i < 200; i++) {
+      assertThat(client.error(TreeWrites.create("/tiny/job", 900))).isEqualTo(ErrorCode.OK);
+      assertThat(client.set("/tiny/job", "")).isEqualTo(ErrorCode.OK);
+      assertThat(client.set("/tiny/job", "x".repeat(900))).isEqualTo(ErrorCode.OK);
+      client.delete("/tiny/job");
+    }
+  }
+
+  @Test
+  void leakOfEphemeralsLeavesTheReserveToTheOthers() {
+    shared.ensure(QUEUE);
+    IntStream.range(0, 150).forEach(i -> client.open(100 + i));
+    for (int i = 0; i < 150 * 30; i++) {
+      client
+          .as(100 + i % 150)
+          .run(TreeWrites.create(OpCode.CREATE, QUEUE + "/" + i, 900, CreateMode.EPHEMERAL));
+    }
+
+    assertThat(client.state.treeBytes()).isLessThan(LIMIT + 2 * PERCENT);
+    assertOthersContinue(1);
   }
 
   @Test
@@ -102,6 +174,7 @@ class LargeBranchesTest {
   @Test
   void queueCanElectALeaderWhileItsNeighboursUseTheReserve() {
     shared.fill(QUEUE);
+    client.as(7);
     shared.fill("/svc/mail/queue");
     Request container =
         TreeWrites.create(OpCode.CREATE_CONTAINER, QUEUE + "/lock", 0, CreateMode.CONTAINER);
@@ -117,6 +190,7 @@ class LargeBranchesTest {
     assertThat(client.stat(QUEUE)).isNull();
     shared.fill("/svc/mail/queue");
 
+    client.as(7);
     assertThat(shared.grow(QUEUE, 1)).isTrue();
     assertThat(shared.refused).containsExactly(QUEUE, "/svc/mail/queue");
   }

@@ -11,6 +11,7 @@ import conclave.protocol.tenant.TenantLimit;
 import conclave.protocol.tenant.TenantSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
@@ -81,12 +82,19 @@ final class SharedState {
   }
 
   /** Adds to some parents in turn, until each has been refused once. */
-  void fill(int count, IntFunction<String> parentOf) {
-    List<String> parents = new ArrayList<>(IntStream.range(0, count).mapToObj(parentOf).toList());
-    parents.forEach(this::ensure);
-    while (!parents.isEmpty()) {
-      parents.removeIf(parent -> !add(parent));
+  void fill(int count, IntFunction<String> parentOf, IntConsumer beforeWrite) {
+    List<Integer> growing = new ArrayList<>(IntStream.range(0, count).boxed().toList());
+    growing.forEach(i -> ensure(parentOf.apply(i)));
+    while (!growing.isEmpty()) {
+      growing.removeIf(i -> {
+        beforeWrite.accept(i);
+        return !add(parentOf.apply(i));
+      });
     }
+  }
+
+  void fill(int count, IntFunction<String> parentOf) {
+    fill(count, parentOf, _ -> {});
   }
 
   void fill(String... parents) {

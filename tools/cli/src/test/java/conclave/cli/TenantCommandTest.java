@@ -8,7 +8,10 @@ import conclave.admin.keys.KeyClient;
 import conclave.admin.keys.KeyText;
 import conclave.admin.keys.KeyUsers;
 import conclave.cli.common.Captured;
+import conclave.harness.Await;
 import conclave.harness.FreePorts;
+import conclave.harness.RawClient;
+import conclave.protocol.Request;
 import conclave.server.auth.Identities;
 import conclave.testkit.TestServer;
 import java.io.IOException;
@@ -163,6 +166,42 @@ class TenantCommandTest {
   }
 
   @Test
+  void loginCanReplaceItselfOnAPathWithoutAnAdministrator() throws Exception {
+    try (TestServer own = startServer()) {
+      server = own;
+      String tenant = "rot: {logins: ['%s'], paths: [/rot]}";
+      assertThat(as("", 0, "tenant apply " + file(tenant.formatted(login("old")))))
+          .contains("every client can read and change the new tenants");
+
+      as("old", 0, "tenant apply " + file(tenant.formatted(login("new"))));
+
+      as("old", 1, "create /rot/a");
+      as("new", 0, "create /rot/a");
+      assertThat(as("new", 0, "tenant apply " + dir.resolve("tenants.yaml")))
+          .contains("Nothing to");
+    }
+  }
+
+  @Test
+  void clientsThatAreDeniedDoNotUseUpATenantsSessions() throws Exception {
+    apply(
+        0,
+        "guarded: {logins: ['%s'], paths: [/guarded], limits: {sessions: 1}}"
+            .formatted(login("guarded")));
+    try (RawClient stranger = RawClient.connect(server.port());
+        RawClient owner = RawClient.connect(server.port())) {
+      stranger.call(new Request.GetData("/guarded", false));
+      owner.auth("digest", "guarded:secret");
+      owner.ok(new Request.GetData("/guarded", false));
+      Await.until(
+          "the owner counts",
+          () -> !as(ADMIN, 0, "tenant list").matches("(?s).*guarded +sessions +0 .*"));
+
+      assertThat(as(ADMIN, 0, "tenant list")).containsPattern("guarded +sessions +1 ");
+    }
+  }
+
+  @Test
   void loginAndPathCanMoveToAnotherTenant() throws Exception {
     String moved = "logins: ['%s'], paths: [/moved]".formatted(login("moved"));
     apply(0, "source: {%s}".formatted(moved));
@@ -190,6 +229,8 @@ class TenantCommandTest {
           2 | bad: {logins: ["digest:ann:secret"]}             | without a hash
           2 | bad: {logins: ["x509:CN=a, O=b"]}                | write x509:CN=a,O=b
           2 | bad: {logins: ["ip:::1"], limits: {bytes: 1}}    | counts by place
+          2 | bad: {prefixes: ["bad/*"]}                       | has no patterns
+          2 | bad: {logins: ["etcd:root"]}                     | is the administrator
           2 | default: {paths: [/bad]}                         | a name has
           2 | good: {paths: [/twice]}                          | is set twice
           1 | bad: {paths: [/good/inner]}                      | /good/inner of bad overlaps with /good

@@ -117,6 +117,11 @@ public record TenantSpec(
     return NAME.matcher(text).matches() && !RESERVED.contains(text);
   }
 
+  /** Returns the name of a login or a client quota without the hash of a password. */
+  public static String withoutHash(String name) {
+    return name.startsWith("digest:") ? name.replaceFirst("^(digest:[^:]*:).*", "$1***") : name;
+  }
+
   public static boolean isLogin(String text) {
     return LOGIN.matcher(text).matches();
   }

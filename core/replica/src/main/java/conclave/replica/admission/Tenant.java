@@ -117,7 +117,7 @@ public final class Tenant {
 
   /** Returns its name in a message. */
   String describe() {
-    return (TenantSpec.isName(name) ? "tenant " : "client ") + name;
+    return (TenantSpec.isName(name) ? "tenant " : "client ") + TenantSpec.withoutHash(name);
   }
 
   /** By periods of {@code maxSessionTimeout}. Event loop only. */

@@ -50,7 +50,7 @@
  * that way.
  *
  * <p><b>A new session can be refused after its handshake,</b> because only a later login or its
- * first path may show its tenant. It is ended then, before it has written anything.
+ * first path may show its tenant. It is ended then, unless it has created an ephemeral.
  *
  * <p><b>The server keeps reading from a client whose requests wait</b> ({@code session.ReadAhead}).
  * Bytes extend the session when they arrive, and not when they are processed. If they stayed in the

@@ -34,8 +34,8 @@ final class Tenancy {
   private @Nullable String place;
 
   /**
-   * The rules under which this connection has created its session, until that session writes. So
-   * long it can be refused for a tenant that its login or its first path reveals.
+   * The rules under which this connection has created its session, until that session creates an
+   * ephemeral. So long it can be refused for a tenant that its login or its first path reveals.
    */
   private @Nullable TenantRules rulesOfNewSession;
 
@@ -99,6 +99,14 @@ final class Tenancy {
     }
   }
 
+  /** A client that is denied access to a tenant's path must not use up that tenant's limits. */
+  private @Nullable String admittedPlace() {
+    String top = place;
+    return top == null || top.isEmpty() || loop.look(tree -> tree.admits(top, session.ids()))
+        ? top
+        : null;
+  }
+
   /** Whether the session is ending, because its tenant has too many. */
   boolean isRefused() {
     return isRefused;
@@ -114,8 +122,11 @@ final class Tenancy {
   /** A request was passed to the replica. */
   void submitted(Submission submission) {
     Request request = submission.request();
-    rulesOfNewSession =
-        !submission.isRenewal() && request instanceof Request.CreateSession ? loop.rules() : null;
+    if (!submission.isRenewal() && request instanceof Request.CreateSession) {
+      rulesOfNewSession = loop.rules();
+    } else if (rulesOfNewSession != null && request.ephemeralCount() > 0) {
+      rulesOfNewSession = null;
+    }
     // A new session has no ephemerals, but a renewed one may have.
     hasWritten |= submission.isRenewal() || !(request instanceof Request.CreateSession);
     if (tenant.quota().ephemerals() >= 0 && !hasEnded) {
@@ -163,7 +174,8 @@ final class Tenancy {
     rules = loop.rules();
     place = place == null ? null : rules.placeOf(firstPath);
     Tenant before = tenant;
-    tenant = loop.tenants().connected(rules.nameOf(session.ids(), place), loop.nowNanos());
+    tenant =
+        loop.tenants().connected(rules.nameOf(session.ids(), admittedPlace()), loop.nowNanos());
     String refusal =
         tenant != before && rules == rulesOfNewSession && session.isServing()
             ? loop.admission().admitToTenant(tenant, loop.nowNanos())

@@ -553,8 +553,10 @@ class ClientSessionTest {
     List<Request> submitted = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       openFrom("127.0.0.1");
+      session.request(1, new Request.Sync("/"), 0);
+      answer(5);
       session.authenticated(List.of(new Id("ip", "127.0.0.1"), new Id("digest", "ann:hash")), true);
-      session.request(1, WRITE, 0);
+      session.request(2, WRITE, 0);
       submitted.add(next().request());
     }
 

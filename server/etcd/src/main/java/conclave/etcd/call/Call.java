@@ -11,6 +11,7 @@ import conclave.etcd.rpc.PieceEncoder;
 import conclave.etcd.rpc.ReplyStream;
 import conclave.etcd.rpc.RpcMethod;
 import conclave.http.HttpPort;
+import conclave.keyspace.KeyRange;
 import conclave.keyspace.Refusal;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
@@ -270,7 +271,11 @@ public abstract class Call<Q extends Message> implements ReplyStream {
     }
     probe.received(request);
     if (ticket().account().awaitsKey()) {
-      CallProbe.firstKeyOf(request).ifPresent(ticket().account()::usesKey);
+      // A user that is denied a tenant's keys must not use up that tenant's limits.
+      CallProbe.firstKeyOf(request)
+          .filter(key ->
+              methods.service().applied().denial(user, Request.Range.of(KeyRange.of(key))) == null)
+          .ifPresent(ticket().account()::usesKey);
     }
     requestBytes = bytes;
     isHandlerReady = false;

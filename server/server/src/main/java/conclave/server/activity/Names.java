@@ -2,6 +2,7 @@ package conclave.server.activity;
 
 import conclave.keyspace.KeyEscapes;
 import conclave.protocol.status.Prefixes;
+import conclave.protocol.tenant.TenantSpec;
 import java.util.Arrays;
 
 /** Bounds and escapes the paths, keys and user names that clients choose. */
@@ -35,8 +36,7 @@ public final class Names {
    * A quota for a user of {@code digest} is named by the hash of its password, which stays secret.
    */
   public static String ofTenant(String name) {
-    return shortened(
-        name.startsWith("digest:") ? name.replaceFirst("^(digest:[^:]*:).*", "$1***") : name);
+    return shortened(TenantSpec.withoutHash(name));
   }
 
   /** Replaces control characters, so that a name can't forge a log line. */

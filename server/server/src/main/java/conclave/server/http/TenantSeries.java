@@ -2,6 +2,7 @@ package conclave.server.http;
 
 import conclave.http.PrometheusText;
 import conclave.replica.admission.TenantUsage;
+import conclave.server.activity.Names;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -61,10 +62,13 @@ final class TenantSeries {
 
   private void update(Map<String, TenantUsage> now) {
     Map<String, TenantUsage> recent = new HashMap<>();
-    now.forEach(
-        (name, use) -> recent.put(name, use.since(before.getOrDefault(name, TenantUsage.NONE))));
+    now.forEach((name, use) ->
+        recent.merge(
+            Names.ofTenant(name),
+            use.since(before.getOrDefault(name, TenantUsage.NONE)),
+            TenantUsage::plus));
     before = now;
-    load.keySet().retainAll(now.keySet());
+    load.keySet().retainAll(recent.keySet());
     recent.forEach((name, use) -> load.merge(name, use.cost(), (old, add) -> old / 2 + add));
     choose();
     series.replaceAll((name, use) -> withoutGauges(use));

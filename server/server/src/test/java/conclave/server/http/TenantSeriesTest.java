@@ -31,6 +31,14 @@ class TenantSeriesTest {
   }
 
   @Test
+  void hashOfAPasswordIsInNoLabel() {
+    use("digest:ann:first=", 1);
+    use("digest:ann:second=", 2);
+
+    assertThat(read("tenant_operations")).containsEntry("digest:ann:***", 3.0).hasSize(2);
+  }
+
+  @Test
   void tenantsWithTheMostLoadHaveTheirOwnSeriesAndOthersShareOne() {
     for (int i = 0; i < 1000; i++) {
       use("10.0.0." + i, i + 1);

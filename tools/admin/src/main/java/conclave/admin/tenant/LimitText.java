@@ -8,6 +8,9 @@ import java.util.List;
 
 /** Reads and writes the value of a limit, as people type it. */
 public final class LimitText {
+  /** Stands for no limit. */
+  public static final String NONE = "none";
+
   private static final List<String> UNITS = List.of("", "KiB", "MiB", "GiB", "TiB");
 
   /** Far below an overflow in the servers' arithmetic. */

@@ -47,15 +47,15 @@ record PathAccess(
     return acl.stream().anyMatch(entry -> entry.id().equals(Id.ANYONE) && entry.perms() != 0);
   }
 
-  /** Returns the steps that take back the entries that a tenant no longer needs. */
-  List<Step> removals(TenantSpec before, TenantSpec wanted) {
+  /** Returns the steps that take back some entries. */
+  List<Step> removals(String tenant, List<Grant> grants) {
     List<Step> steps = new ArrayList<>();
-    for (Grant grant : before.grants()) {
+    for (Grant grant : grants) {
       Acl entry = Logins.entryOf(grant.login());
-      if (!isWanted(grant, wanted) && aclOf(grant.path()).orElse(List.of()).contains(entry)) {
+      if (aclOf(grant.path()).orElse(List.of()).contains(entry)) {
         steps.add(
             new Step(
-                before.name(),
+                tenant,
                 "remove %s from the ACL of %s".formatted(Logins.shown(grant.login()), grant.path()),
                 () -> change(grant.path(), acl -> without(acl, entry))));
       }

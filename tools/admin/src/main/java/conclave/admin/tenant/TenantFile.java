@@ -59,6 +59,15 @@ public final class TenantFile {
     if (tenant.logins().isEmpty() && tenant.paths().isEmpty() && tenant.prefixes().isEmpty()) {
       throw map.wrongHere("needs logins, paths or prefixes");
     }
+    if (!map.isList("paths") && tenant.paths().stream().anyMatch(path -> path.contains(", "))) {
+      throw map.wrong("paths", "needs brackets around several paths");
+    }
+    if (tenant.prefixes().stream().anyMatch(prefix -> prefix.endsWith("*"))) {
+      throw map.wrong("prefixes", "has no patterns; leave the * out");
+    }
+    if (tenant.logins().contains(TenantSpec.ETCD + "root")) {
+      throw map.wrong("logins", "has etcd:root, which is the administrator");
+    }
     for (TenantLimit limit : tenant.limits().keySet()) {
       if (!TenantLimit.OF_CLIENTS.contains(limit)
           && tenant.paths().isEmpty()
@@ -74,7 +83,7 @@ public final class TenantFile {
     for (TenantLimit limit : TenantLimit.values()) {
       String text = map.text(limit.key(), "", LimitText.expected(limit));
       try {
-        if (!text.isEmpty()) {
+        if (!text.isEmpty() && !text.equals(LimitText.NONE)) {
           limits.put(limit, LimitText.parse(limit, text));
         }
       } catch (SubtreeException e) {
@@ -88,7 +97,8 @@ public final class TenantFile {
 
   /** Servers accept these mistakes in an ACL, and no client would ever match them. */
   private static void checkSpelling(Id id, YamlMap all, String name) throws InvalidException {
-    if (id.scheme().equals("digest") && !id.id().matches("[^:]*:[A-Za-z0-9+/]{22,}={0,2}")) {
+    if (id.scheme().equals("digest")
+        && !id.id().matches("[^:]*:([A-Za-z0-9+/]{22,}==?|[A-Za-z0-9+/]{64})")) {
       throw all.wrong(
           name,
           "has a digest login without a hash. This prints the hash:"

@@ -74,6 +74,10 @@ public final class TenantPlanner {
     wanted.forEach(tenant -> all.put(tenant.name(), tenant));
     Overlaps.among(all.values()).forEach(plan::refuse);
     if (!plan.obstacles().isEmpty()) {
+      if (all.size() > wanted.size()) {
+        plan.refuse(
+            "Tenants that the file doesn't name stay; \"conclave tenant remove\" removes one.");
+      }
       return plan;
     }
     Set<TenantSpec.Grant> recorded = new HashSet<>();
@@ -101,17 +105,33 @@ public final class TenantPlanner {
   }
 
   private void removeAccess(TenantSpec before, TenantSpec wanted) {
-    paths.removals(before, wanted).forEach(plan::add);
+    List<TenantSpec.Grant> ofLostPaths =
+        before.grants().stream().filter(grant -> !wanted.paths().contains(grant.path())).toList();
+    paths.removals(before.name(), ofLostPaths).forEach(plan::add);
     keys.removals(before, wanted).forEach(plan::add);
   }
 
   private void define(TenantSpec before, TenantSpec wanted, Set<TenantSpec.Grant> recorded) {
     String name = wanted.name();
     PathAccess.Additions additions = paths.additions(before, wanted, recorded);
-    TenantSpec next = wanted.withGrants(additions.grants());
+    // A login leaves a path after its successor has arrived, so the path is never closed to both.
+    List<TenantSpec.Grant> replaced =
+        before.grants().stream()
+            .filter(
+                it -> wanted.paths().contains(it.path()) && !wanted.logins().contains(it.login()))
+            .toList();
+    List<Step> removals = paths.removals(name, replaced);
+    TenantSpec last = wanted.withGrants(additions.grants());
+    TenantSpec next =
+        removals.isEmpty()
+            ? last
+            : wanted.withGrants(Stream.concat(last.grants().stream(), replaced.stream()).toList());
     Stored found = stored.get(name);
     if (found == null) {
       List<Acl> acl = paths.administrators().isEmpty() ? Acl.OPEN : paths.administrators();
+      if (acl.equals(Acl.OPEN)) {
+        plan.warn("You have no login, so every client can read and change the new tenants.");
+      }
       plan.add(
           new Step(
               name, "create the tenant" + changes(before, next), () -> store.create(next, acl)));
@@ -123,6 +143,11 @@ public final class TenantPlanner {
               () -> store.update(next, found.version())));
     }
     additions.steps().forEach(plan::add);
+    removals.forEach(plan::add);
+    if (found != null && !removals.isEmpty()) {
+      int version = found.version() + (next.equals(before) ? 0 : 1);
+      plan.add(new Step(name, "record the removal", () -> store.update(last, version)));
+    }
     keys.additions(wanted).forEach(plan::add);
     checkUse(before, wanted);
   }

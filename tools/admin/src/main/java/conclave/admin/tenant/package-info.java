@@ -6,8 +6,8 @@
  * <p><b>A tenant's znode records the ACL entries that were added for it.</b> An entry that was
  * there before belongs to the application, which must keep its access when the tenant is removed.
  *
- * <p><b>Access is removed before that znode changes, and added after it.</b> So the znode names all
- * access that may exist, and an interrupted command can be repeated.
+ * <p><b>That znode names all access that may exist:</b> it changes before an addition, and after a
+ * removal. So an interrupted command can be repeated.
  *
  * <p><b>A tenant's logins may change the ACL of their path.</b> YARN and HDFS set the ACL of their
  * parent znode at each start, and exit if they can't.

@@ -29,8 +29,6 @@ import picocli.CommandLine.Parameters;
       "  conclave tenant set billing bytes=50MiB sessions=none"
     })
 final class TenantSetCommand extends TenantSubcommand {
-  private static final String NONE = "none";
-
   @Parameters(index = "0", paramLabel = "NAME", description = "The tenant.")
   String name = "";
 
@@ -55,7 +53,7 @@ final class TenantSetCommand extends TenantSubcommand {
       TenantLimit limit = LimitText.limit(parts[0]);
       changes.put(
           limit,
-          parts[1].equals(NONE)
+          parts[1].equals(LimitText.NONE)
               ? OptionalLong.empty()
               : OptionalLong.of(LimitText.parse(limit, parts[1])));
     }
@@ -85,6 +83,6 @@ final class TenantSetCommand extends TenantSubcommand {
   }
 
   private static String shown(TenantSpec tenant, TenantLimit limit) {
-    return tenant.limit(limit) < 0 ? NONE : LimitText.exact(limit, tenant.limit(limit));
+    return tenant.limit(limit) < 0 ? LimitText.NONE : LimitText.exact(limit, tenant.limit(limit));
   }
 }

@@ -13,8 +13,10 @@ import conclave.cli.common.SubtreeFailure;
 import conclave.cli.common.TargetOptions;
 import conclave.cli.common.VisibleText;
 import conclave.client.ConclaveClient;
+import conclave.keyspace.Refusal;
 import java.io.PrintStream;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 
 /** The options, the session and the failures that all subcommands of {@code tenant} share. */
@@ -37,8 +39,14 @@ abstract class TenantSubcommand implements Callable<Integer> {
       }
       return ExitCode.DONE;
     } catch (KeyException e) {
+      boolean needsRoot =
+          Stream.of(Refusal.LOGIN_FAILED, Refusal.EMPTY_USER, Refusal.PERMISSION_DENIED)
+              .anyMatch(e::is);
       throw KeyFailure.of(
-          e, "A tenant with prefixes and an etcd: login needs a role at etcd's port.");
+          e,
+          needsRoot
+              ? "The tenants' roles need etcd's user root: add digest:root:PASSWORD as the last line of --auth-file."
+              : "A tenant with prefixes and an etcd: login needs a role at etcd's port.");
     } catch (RuntimeException e) {
       throw SubtreeFailure.of(e);
     } finally {
