@@ -43,7 +43,7 @@ final class TlsChannel implements ByteChannel {
    */
   static TlsChannel open(SocketChannel socket, Transfer source, TlsAddress server)
       throws IOException {
-    TlsChannel channel = new TlsChannel(socket, source, server.tls().newEngine(true));
+    TlsChannel channel = new TlsChannel(socket, source, server.tls().newEngine());
     try {
       channel.completeHandshake();
     } catch (IOException e) {

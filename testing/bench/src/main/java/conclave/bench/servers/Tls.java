@@ -7,6 +7,9 @@ import conclave.harness.FreePorts;
 import conclave.harness.MemberPorts;
 import io.grpc.ChannelCredentials;
 import io.grpc.TlsChannelCredentials;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -17,6 +20,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -44,6 +48,13 @@ public final class Tls {
       return this == ETCD_CLIENTS || this == ALL_OF_ETCD;
     }
   }
+
+  private static final ApplicationProtocolConfig ONLY_HTTP_2 =
+      new ApplicationProtocolConfig(
+          ApplicationProtocolConfig.Protocol.ALPN,
+          ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+          ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+          "h2");
 
   private final Use use;
   private final Path key;
@@ -86,16 +97,32 @@ public final class Tls {
     return use.isForAll() ? new TlsAddress(addresses.get(id - 1), this) : plain;
   }
 
-  /** Returns an engine that makes a full handshake: without a peer's name, it can't resume. */
-  public SSLEngine newEngine(boolean isClient) {
+  /**
+   * Returns a client's engine that makes a full handshake: without a peer's name, it can't resume.
+   */
+  public SSLEngine newEngine() {
     SSLEngine engine = context.createSSLEngine();
-    engine.setUseClientMode(isClient);
+    engine.setUseClientMode(true);
     SSLParameters parameters = engine.getSSLParameters();
     if (use.isForEtcdClients()) {
       parameters.setApplicationProtocols(new String[] {"h2"});
     }
     engine.setSSLParameters(parameters);
     return engine;
+  }
+
+  /**
+   * Returns a context for a herd, with BoringSSL if it can be loaded. With the JDK, a thousand
+   * handshakes would delay the herd's own heartbeats by seconds.
+   */
+  public SslContext newHerdContext(boolean isClient) throws SSLException {
+    SslContextBuilder builder =
+        isClient
+            ? SslContextBuilder.forClient()
+                .trustManager(trust)
+                .endpointIdentificationAlgorithm(null)
+            : SslContextBuilder.forServer(keys);
+    return builder.applicationProtocolConfig(use.isForEtcdClients() ? ONLY_HTTP_2 : null).build();
   }
 
   /** Returns what a client with gRPC's library needs. */

@@ -1,6 +1,5 @@
 package conclave.bench.starved;
 
-import conclave.bench.servers.Tls;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -10,6 +9,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -32,7 +32,7 @@ abstract class Client {
   private final EventLoop loop;
   private final String source;
   private List<InetSocketAddress> servers = List.of();
-  private @Nullable Tls tls;
+  private @Nullable SslContext tls;
   private @Nullable Channel channel;
   private Runnable onAlive = () -> {};
   private int attempts;
@@ -76,7 +76,7 @@ abstract class Client {
    * @param whenAlive runs once, when a server confirms the session or lease
    */
   final void connect(
-      List<InetSocketAddress> addresses, @Nullable Tls security, Runnable whenAlive) {
+      List<InetSocketAddress> addresses, @Nullable SslContext security, Runnable whenAlive) {
     if (servers.isEmpty()) {
       loop.scheduleWithFixedDelay(this::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
     }
@@ -139,7 +139,8 @@ abstract class Client {
 
   private void addTls(Channel opened) {
     if (tls != null) {
-      SslHandler handler = new SslHandler(tls.newEngine(true));
+      // Without a peer's name, the handshake is a full one.
+      SslHandler handler = tls.newHandler(opened.alloc());
       handler.setHandshakeTimeoutMillis(0);
       opened.pipeline().addLast(handler);
     }

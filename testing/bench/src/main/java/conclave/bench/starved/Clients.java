@@ -4,11 +4,12 @@ import conclave.bench.everyday.Api;
 import conclave.bench.load.BlockingSession;
 import conclave.bench.servers.ServerGroup;
 import conclave.bench.servers.Tls;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLException;
 
 /** Clients that share an address and a few threads. */
 final class Clients implements AutoCloseable {
@@ -42,10 +44,12 @@ final class Clients implements AutoCloseable {
   /**
    * Makes handshakes in memory, so that this JVM is as fast for the first ensemble as for the next.
    */
-  static void warmUpHandshakes(Tls tls) {
+  static void warmUpHandshakes(Tls tls) throws SSLException {
+    SslContext connecting = tls.newHerdContext(true);
+    SslContext accepting = tls.newHerdContext(false);
     for (int i = 0; i < WARM_UP_HANDSHAKES; i++) {
-      EmbeddedChannel client = new EmbeddedChannel(new SslHandler(tls.newEngine(true)));
-      EmbeddedChannel server = new EmbeddedChannel(new SslHandler(tls.newEngine(false)));
+      EmbeddedChannel client = new EmbeddedChannel(connecting.newHandler(ByteBufAllocator.DEFAULT));
+      EmbeddedChannel server = new EmbeddedChannel(accepting.newHandler(ByteBufAllocator.DEFAULT));
       while (!client.outboundMessages().isEmpty()) {
         transfer(client, server);
         transfer(server, client);
@@ -99,13 +103,15 @@ final class Clients implements AutoCloseable {
    *
    * @return a list that gets the {@link System#nanoTime} at which each client is back
    */
-  List<Long> reconnect(Tls tls) {
+  List<Long> reconnect(Tls tls) throws SSLException {
+    SslContext context = tls.newHerdContext(true);
     List<Long> returns = new CopyOnWriteArrayList<>();
     for (int i = 0; i < clients.size(); i++) {
       Client client = clients.get(i);
       List<InetSocketAddress> addresses = new ArrayList<>(tls.addresses());
       Collections.rotate(addresses, -i);
-      client.after(0, () -> client.connect(addresses, tls, () -> returns.add(System.nanoTime())));
+      client.after(
+          0, () -> client.connect(addresses, context, () -> returns.add(System.nanoTime())));
     }
     return returns;
   }

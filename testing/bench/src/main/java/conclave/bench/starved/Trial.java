@@ -95,7 +95,7 @@ final class Trial implements AutoCloseable {
     }
   }
 
-  private void runHerd(Tls tls, Duration measured) throws InterruptedException {
+  private void runHerd(Tls tls, Duration measured) throws IOException, InterruptedException {
     long beganNanos = System.nanoTime();
     List<Long> returns = herd.reconnect(tls);
     Thread.sleep(measured.toMillis());
