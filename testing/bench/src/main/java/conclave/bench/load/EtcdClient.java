@@ -61,7 +61,9 @@ public final class EtcdClient implements AutoCloseable {
             ? address.tls().credentials()
             : InsecureChannelCredentials.create();
     channel =
-        NettyChannelBuilder.forAddress(server, credentials)
+        NettyChannelBuilder.forAddress(
+                // gRPC refuses a subclass.
+                new InetSocketAddress(server.getAddress(), server.getPort()), credentials)
             .localSocketPicker(
                 new NettyChannelBuilder.LocalSocketPicker() {
                   @Override
