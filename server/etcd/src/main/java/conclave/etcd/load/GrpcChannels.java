@@ -46,6 +46,8 @@ public final class GrpcChannels implements Closeable {
         .configureBlocking(false)
         .register(selector, SelectionKey.OP_READ, new Connection(channel, bytes));
     channels.add(channel);
+    // A server closes a connection whose preface is late, as behind many TLS handshakes.
+    channel.flush();
     return channel;
   }
 
