@@ -8,7 +8,9 @@ import conclave.server.config.ServerConfig.Tls;
 import conclave.server.names.HostResolver;
 import conclave.server.names.NameService;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelOption;
 import io.netty.handler.ssl.SslHandler;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
@@ -134,7 +136,11 @@ public final class ClientTls implements AutoCloseable {
   /** The handler for a connection to a TLS port; must be first in the pipeline. */
   public SslHandler newHandler(ByteBufAllocator allocator, InetSocketAddress remote) {
     return newHandler(
-        allocator, remote, false, new CertificateRules.Port(gate, identities::ofClient));
+        allocator,
+        remote,
+        false,
+        connections,
+        new CertificateRules.Port(gate, identities::ofClient));
   }
 
   /**
@@ -144,20 +150,27 @@ public final class ClientTls implements AutoCloseable {
    */
   public SslHandler newEtcdHandler(
       ByteBufAllocator allocator, InetSocketAddress remote, boolean offersHttp2) {
+    // The port for probes has few connections, and must answer while the others are full.
+    SocketShare share = offersHttp2 ? connections : SocketShare.unlimited();
     return newHandler(
-        allocator, remote, offersHttp2, new CertificateRules.Port(gate, identities::ofEtcdClient));
+        allocator,
+        remote,
+        offersHttp2,
+        share,
+        new CertificateRules.Port(gate, identities::ofEtcdClient));
   }
 
   private SslHandler newHandler(
       ByteBufAllocator allocator,
       InetSocketAddress remote,
       boolean offersHttp2,
+      SocketShare share,
       CertificateRules.Port port) {
     CheckedSslHandler handler =
         context.apply(clients ->
             clients.newHandler(
                 allocator, remote, offersHttp2, handshakes, threads.waiting(), port, presented));
-    handler.limitBy(connections);
+    handler.limitBy(share);
     return handler;
   }
 
@@ -173,6 +186,18 @@ public final class ClientTls implements AutoCloseable {
       whenTls.accept(handler);
       return handler;
     });
+  }
+
+  /**
+   * Discards all that a connection's client sends from now on, if it uses TLS. At the client's
+   * close_notify, BoringSSL's engine would close both directions, and so lose a later answer.
+   */
+  public static void ignoreInput(Channel channel) {
+    HelloHandler tls = channel.pipeline().get(HelloHandler.class);
+    if (tls != null) {
+      tls.ignoreInput();
+      channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+    }
   }
 
   /** Returns a context that connects with a server's own stores. It verifies no host names. */

@@ -17,6 +17,9 @@ public final class HandshakeFailure {
   /** Netty's message around the failure of a trust manager. */
   private static final String NATIVE_WRAPPER = "General OpenSslEngine problem";
 
+  /** BoringSSL's words, also for a peer that finds no signature scheme for its key. */
+  private static final String NO_CERTIFICATE = "peer did not return a certificate";
+
   private HandshakeFailure() {}
 
   /**
@@ -45,7 +48,10 @@ public final class HandshakeFailure {
     if (CLOSED.matcher(message + " " + detail).find()) {
       return "the other side closed the connection during the handshake, probably after its timeout";
     }
-    return detail.isEmpty() ? message : message + " (" + detail + ")";
+    String reason = detail.isEmpty() ? message : message + " (" + detail + ")";
+    return reason.contains(NO_CERTIFICATE)
+        ? reason + "; if it has one with an Ed25519 or P-521 key, set sslProvider=JDK"
+        : reason;
   }
 
   /** Removes BoringSSL's codes, and names an alert as the JDK does. */

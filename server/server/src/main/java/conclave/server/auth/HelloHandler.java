@@ -29,6 +29,7 @@ class HelloHandler extends SslHandler {
 
   private final Executor tasks;
   private boolean isUnwrappingInTask;
+  private boolean ignoresInput;
 
   HelloHandler(SSLEngine engine, Executor tasks) {
     super(engine, tasks);
@@ -37,10 +38,19 @@ class HelloHandler extends SslHandler {
     setCumulator(MERGE_CUMULATOR);
   }
 
+  /** See {@link ClientTls#ignoreInput}. */
+  void ignoreInput() {
+    ignoresInput = true;
+  }
+
   @Override
   protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
       throws SSLException {
     int unreadBytes = in.readableBytes();
+    if (ignoresInput) {
+      in.skipBytes(unreadBytes);
+      return;
+    }
     if (!isUnwrappingInTask) {
       if (isHello(in)) {
         decodeHello(context, in, out);

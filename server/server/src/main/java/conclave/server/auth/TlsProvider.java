@@ -38,6 +38,7 @@ record TlsProvider(boolean isNative, String description, boolean isUnwanted) {
           "SHA256withRSA", "SHA384withRSA", "SHA512withRSA", "SHA256withECDSA", "SHA384withECDSA");
 
   private static final int MAX_RSA_BITS = 8192;
+  private static final int MAX_NAMES_BYTES = 60_000;
 
   private static final String TICKETS = "jdk.tls.server.enableSessionTicketExtension";
 
@@ -63,9 +64,9 @@ record TlsProvider(boolean isNative, String description, boolean isUnwanted) {
       return JDK;
     }
     boolean isRequested = tls.provider() != SslProvider.AUTO;
-    Optional<String> precaution =
-        isRequested ? Optional.empty() : otherProvider().or(() -> unusualAuthority(authorities));
-    return precaution
+    return otherProvider()
+        .or(() -> isRequested ? Optional.empty() : unusualAuthority(authorities))
+        .or(() -> tooManyAuthorities(authorities))
         .or(() -> unusualKey(keys))
         .or(TlsProvider::jdkProperty)
         .or(TlsProvider::missingLibrary)
@@ -95,6 +96,17 @@ record TlsProvider(boolean isNative, String description, boolean isUnwanted) {
         .filter(authority -> !isSupported(authority.getPublicKey()))
         .findFirst()
         .map(authority -> "BoringSSL can't verify keys like that of " + nameOf(authority));
+  }
+
+  /** BoringSSL sends all their names to each client, in one field of at most 64 KiB. */
+  private static Optional<String> tooManyAuthorities(List<X509Certificate> authorities) {
+    long bytes =
+        authorities.stream()
+            .mapToLong(each -> Short.BYTES + each.getSubjectX500Principal().getEncoded().length)
+            .sum();
+    return bytes > MAX_NAMES_BYTES
+        ? Optional.of("the names in the trust store are too long for BoringSSL")
+        : Optional.empty();
   }
 
   private static Optional<String> unusualKey(OwnKeys keys) {

@@ -24,6 +24,7 @@ import conclave.server.admin.Counter;
 import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.NamespaceMetric;
 import conclave.server.admin.ReportTransfer;
+import conclave.server.auth.ClientTls;
 import conclave.server.auth.HandshakeFailure;
 import conclave.server.auth.Identities;
 import conclave.state.Outcome;
@@ -277,6 +278,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter
     loop.recorder().packetReceived(Integer.BYTES);
     long rest = end - offset >= Long.BYTES ? BigEndian.getLong(bytes, offset) : 0;
     isAnsweringWord = true;
+    ClientTls.ignoreInput(channel);
     session.close();
     WordAnswer answer =
         new WordAnswer(requireNonNull(FourLetterWords.wordOf(letters)), this, channel);

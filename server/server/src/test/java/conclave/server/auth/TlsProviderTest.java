@@ -8,6 +8,7 @@ import conclave.harness.Issuer;
 import conclave.server.config.ServerConfig.Tls;
 import conclave.server.config.ZooCfg;
 import io.netty.handler.ssl.SslHandler;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -125,6 +126,24 @@ class TlsProviderTest {
     TlsSide server = server(line);
 
     assertThat(server.provider().description()).startsWith(description);
+    assertThat(connect(server).carriesData()).isTrue();
+  }
+
+  @Test
+  @Tag("full")
+  void aTrustStoreWithVeryManyNamesChoosesTheJdk() throws Exception {
+    Path store = dir.resolve("ca.pem");
+    StringBuilder all = new StringBuilder(Files.readString(store));
+    String units = (",OU=" + "u".repeat(60)).repeat(20);
+    for (int i = 0; i < 50; i++) {
+      Issuer other = Issuer.root("CN=ca" + i + units, FAR_FUTURE);
+      all.append(Files.readString(other.writeTrustStore(dir.resolve("other.pem"))));
+    }
+    Files.writeString(store, all);
+
+    TlsSide server = server();
+
+    assertThat(server.provider().description()).contains("too long for BoringSSL");
     assertThat(connect(server).carriesData()).isTrue();
   }
 
