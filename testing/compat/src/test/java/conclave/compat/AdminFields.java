@@ -41,7 +41,9 @@ final class AdminFields {
       Map<String, String> expected = command.getValue();
       expected.keySet().removeIf(path -> isOfEmptyCollection(path, actual));
       expected.replaceAll((path, type) -> either(type, actual.get(path)));
-      assertThat(actual).as("%s of role %s", command.getKey(), role).isEqualTo(expected);
+      assertThat(actual)
+          .as("%s of role %s", command.getKey(), role)
+          .containsExactlyInAnyOrderEntriesOf(expected);
     }
   }
 
@@ -93,7 +95,7 @@ final class AdminFields {
         ".*(_per_namespace|_learner_handler_.*|_\\d+_ack_latency)"
             + "|(max_)?(unread|request|tree|memory)_bytes|ensemble_conflicts"
             + "|unsynced_write_age_ms|dropped_log_lines|audit_queue_full|cut_off|leader_timeout_ms"
-            + "|high_sequence_counter"
+            + "|high_sequence_counter|tenant_count"
             + "|silent_voters|attached_backups|(slow|failed)_requests|recent_p99_.*|.*_etcd_latency"
             + "|purge_interval_hours|disk_full_in_seconds"
             + "|(data|log)_dir_(free|total)_bytes|applied_(epoch|counter)|.*certificate_expiry_.*");
