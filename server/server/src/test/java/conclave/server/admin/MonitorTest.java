@@ -49,6 +49,7 @@ class MonitorTest {
                 "audit_queue_full",
                 "purge_interval_hours",
                 "high_sequence_counter",
+                "tenant_count",
                 "memory_bytes",
                 "max_memory_bytes",
                 "unread_bytes",
