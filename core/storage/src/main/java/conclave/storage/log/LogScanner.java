@@ -4,6 +4,7 @@ import conclave.protocol.BigEndian;
 import conclave.storage.Disk;
 import conclave.storage.DiskFile;
 import conclave.storage.FullReads;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -495,7 +496,7 @@ public final class LogScanner implements AutoCloseable {
       return count <= windowLength;
     }
     if (windowLength < wanted) {
-      throw new IOException("the file shrank while it was read: at=" + at + " wanted=" + wanted);
+      throw new EOFException("the file shrank while it was read: at=" + at + " wanted=" + wanted);
     }
     return true;
   }

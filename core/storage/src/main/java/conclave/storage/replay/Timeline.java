@@ -13,6 +13,7 @@ import conclave.storage.StorageOptions;
 import conclave.storage.snapshot.RestoreTarget;
 import conclave.storage.snapshot.SnapshotReader;
 import conclave.storage.snapshot.Snapshots;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +81,21 @@ public final class Timeline {
    * @throws DamagedException if a transaction is missing or damaged
    */
   public long readAfter(long zxid, Consumer<LoggedTxn> receiver) throws IOException {
+    long[] passed = {zxid};
+    for (long failedAfter = -1; ; ) {
+      try {
+        return readOnce(passed[0], receiver.andThen(txn -> passed[0] = txn.header().zxid()));
+      } catch (EOFException e) {
+        // A server that ends a file removes its preallocated space, once.
+        if (passed[0] == failedAfter) {
+          throw e;
+        }
+        failedAfter = passed[0];
+      }
+    }
+  }
+
+  private long readOnce(long zxid, Consumer<LoggedTxn> receiver) throws IOException {
     LogReader log = reader(zxid, receiver);
     try {
       log.read();
