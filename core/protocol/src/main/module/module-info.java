@@ -9,4 +9,6 @@ module conclave.protocol {
       conclave.testkit;
   exports conclave.protocol.status to
       conclave.testkit;
+  exports conclave.protocol.tenant to
+      conclave.testkit;
 }
