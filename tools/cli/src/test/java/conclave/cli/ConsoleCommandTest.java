@@ -80,14 +80,19 @@ class ConsoleCommandTest {
   @Test
   @Tag("full")
   void theManualsScriptsRunAgainstAServerWithoutAFile() throws Exception {
+    int port = FreePorts.next();
     try (ChildProcess server =
         start(
             "-Dconclave.log.level=WARN",
             "server",
             "--listen=127.0.0.1",
-            "--port=" + FreePorts.next(),
+            "--port=" + port,
             "--etcd-port=off",
             "--data=" + home.resolve("data"))) {
+      Path tenants =
+          Files.writeString(home.resolve("t.yaml"), "tenants: {billing: {paths: [/billing]}}");
+      assertThat(Main.execute("tenant", "apply", "--server=127.0.0.1:" + port, tenants.toString()))
+          .isZero();
       String scripts =
           Pattern.compile("(?s)```sh\n(.*?)```")
               .matcher(Files.readString(Path.of("../../docs/develop/http-api.md")))

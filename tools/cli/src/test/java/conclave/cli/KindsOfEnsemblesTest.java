@@ -121,7 +121,7 @@ class KindsOfEnsemblesTest {
           entry("tenant list", () -> expect(Need.ZNODES, 0, tenant())),
           entry("tenant set", () -> expect(Need.ZNODES, 0, "(was 1MiB)", tenant(), "bytes=2MiB")),
           entry("tenant export", () -> expect(Need.ZNODES, 0, tenant() + ":")),
-          entry("tenant remove", () -> expect(Need.ZNODES, 0, "Made 2 changes.", tenant())),
+          entry("tenant remove", () -> expect(Need.ZNODES, 0, tenantRemoved(), tenant())),
           entry("key get", () -> expect(Need.KEYS, 0, "value", key())),
           entry("key put", () -> expect(Need.KEYS, 0, "", "put", "value")),
           entry("key delete", () -> expect(Need.KEYS, 0, "", key())),
@@ -232,6 +232,11 @@ class KindsOfEnsemblesTest {
         dir.resolve("tenants.yaml"),
         "tenants: {%s: {logins: ['ip:10.0.0.%s'], paths: [/%1$s], limits: {bytes: 1MiB}}}"
             .formatted(name, Math.floorMod(name.hashCode(), 251)));
+  }
+
+  /** A caller without a login has closed the tenant's path to itself, too. */
+  private String tenantRemoved() {
+    return ensemble.kind == Kind.SAMPLE ? "you may not change it" : "Made 2 changes.";
   }
 
   private String tenant() throws IOException {
