@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class TimelineTest {
   @Test
   void aServerMayRemoveThePreallocatedSpaceWhileItsLogIsRead(@TempDir Path dir) throws IOException {
-    StorageOptions options = TestStorage.options(dir.toString());
+    StorageOptions options = StorageOptions.in(dir);
     try (Storage storage = Storage.open(options, new RealDisk())) {
       StateMachine state = TestStorage.recover(storage).state();
       for (long zxid = 1; zxid <= 3; zxid++) {
