@@ -450,6 +450,11 @@ public final class Keyspace {
         + (staged == null ? 0 : staged.sizeBytes());
   }
 
+  /** The leases' part of {@link #sizeBytes}. */
+  public long leaseBytes() {
+    return leases.sizeBytes();
+  }
+
   /**
    * The age of the oldest revision that can be watched, at a time since 1970; 0 if there is none.
    */

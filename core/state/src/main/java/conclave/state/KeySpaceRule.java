@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Decides whether there is space for a change of keys, beside znodes and within tenants' limits.
  *
  * <p>The alarm stops all of etcd's clients until an operator clears it. So it is raised only if the
- * keys themselves have filled the memory, and not for a tenant's limit or for a full tree.
+ * keys themselves have filled the memory, and no tenant has a prefix.
  *
  * @param quotaBytes what the keys may have beside the present znodes
  */
@@ -47,20 +47,35 @@ record KeySpaceRule(
     if (!grows || next.sizeBytes() <= quotaBytes) {
       return Verdict.FITS;
     }
-    boolean isOfTenants = !owners.isEmpty() && owners.stream().allMatch(space::hasReserve);
-    // A lease has no place, but the tenants' locks need one.
-    if ((isOfTenants || effect instanceof Effect.Grant && isBesideFullTree(next))
-        && next.sizeBytes() <= limits.keyBytesWithReserve(tree.memoryBytes())) {
-      return Verdict.FITS;
-    }
-    if (!isBesideFullTree(next)) {
+    boolean isBesideFullTree =
+        next.sizeBytes() <= Math.min(limits.maxKeyBytes(), tree.memoryBytes());
+    if (!isBesideFullTree && !tenants.hasPrefixes()) {
       return Verdict.ALARM;
     }
-    notices.keysRefused(next.sizeBytes(), quotaBytes);
+    // A lease has no place, but locks need one. So leases stop only if they have filled the space.
+    boolean hasReserve =
+        effect instanceof Effect.Grant
+            ? next.leaseBytes() <= quotaBytes / 2
+            : !owners.isEmpty() && owners.stream().allMatch(owner -> hasReserve(owner, next));
+    if (hasReserve && next.sizeBytes() <= limits.keyBytesWithReserve(tree.memoryBytes())) {
+      return Verdict.FITS;
+    }
+    notices.keysRefused(
+        quotaBytes < limits.maxKeyBytes()
+            ? "bytes of etcd's keys beside the znodes (maxTreeBytes)"
+            : "bytes of etcd's keys (etcdQuotaBackendBytes)",
+        next.sizeBytes(),
+        quotaBytes);
     return Verdict.REFUSED;
   }
 
-  private boolean isBesideFullTree(Keyspace next) {
-    return next.sizeBytes() <= Math.min(limits.maxKeyBytes(), tree.memoryBytes());
+  /** Tenants are the branches of the keys, and the keys without a tenant are a large one. */
+  private boolean hasReserve(@Nullable String tenant, Keyspace next) {
+    if (tenant == null) {
+      return false;
+    }
+    long thresholdBytes = MemoryLimit.thresholdBytes(quotaBytes, next.sizeBytes() - quotaBytes);
+    return tenants.named(tenant).useOfKeys(next).bytes() <= thresholdBytes
+        || next.sizeBytes() <= limits.maxKeyBytes() && space.hasReserve(tenant);
   }
 }

@@ -28,9 +28,9 @@ public interface Notices {
     limitExceeded(sessionId, what, wouldBe, limit);
   }
 
-  /** A change of keys was refused, because the tree is full and the keys are a large branch. */
-  default void keysRefused(long wouldBe, long limit) {
-    limitExceeded(0, "bytes of etcd's keys beside a full tree (maxTreeBytes)", wouldBe, limit);
+  /** A change of keys was refused, without the alarm, because their space is full. */
+  default void keysRefused(String what, long wouldBe, long limit) {
+    limitExceeded(0, what, wouldBe, limit);
   }
 
   /** A write of znodes or keys was refused because of a tenant's limit on bytes or entries. */

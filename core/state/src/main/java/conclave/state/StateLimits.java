@@ -84,20 +84,23 @@ public record StateLimits(
   public long keyBytesBeside(long treeBytes) {
     long commonBytes = maxStateBytes.getAsLong();
     return keyBytesWithin(
+        maxKeyBytes,
         Math.max(commonBytes - treeBytes, MemoryLimit.largestBranchBytes(commonBytes, treeBytes)));
   }
 
-  /** The quota for keys that may use the whole reserve of a full tree. */
+  /** The quota for keys that may use the whole reserve, of their own limit or of a full tree. */
   long keyBytesWithReserve(long treeBytes) {
     long commonBytes = maxStateBytes.getAsLong();
-    return keyBytesWithin(commonBytes - treeBytes + MemoryLimit.reserveBytes(commonBytes));
+    return keyBytesWithin(
+        Math.max(maxKeyBytes, maxKeyBytes + MemoryLimit.reserveBytes(maxKeyBytes)),
+        commonBytes - treeBytes + MemoryLimit.reserveBytes(commonBytes));
   }
 
-  private long keyBytesWithin(long freeBytes) {
+  private long keyBytesWithin(long ownBytes, long freeBytes) {
     long commonBytes = maxStateBytes.getAsLong();
     return commonBytes == Long.MAX_VALUE
-        ? maxKeyBytes
-        : Math.min(maxKeyBytes, Math.max(commonBytes / LEAST_SHARE_DIVISOR, freeBytes / 9 * 8));
+        ? ownBytes
+        : Math.min(ownBytes, Math.max(commonBytes / LEAST_SHARE_DIVISOR, freeBytes / 9 * 8));
   }
 
   /** A history of this size always fits, whatever the znodes use. */

@@ -25,6 +25,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class TenantTable {
   record Tenant(TenantSpec spec, List<byte[]> prefixes) {
+    Use useOfKeys(Keyspace keys) {
+      Use sum = Use.NONE;
+      for (byte[] prefix : prefixes) {
+        Keyspace.Size size = keys.sizeOfPrefix(prefix);
+        sum = sum.plus(new Use(size.bytes(), size.keys()));
+      }
+      return sum;
+    }
+
     Stream<String> clients() {
       return Stream.concat(spec.logins().stream(), spec.paths().stream());
     }
@@ -115,6 +124,10 @@ final class TenantTable {
     return above.isEmpty() ? null : above.getFirst();
   }
 
+  boolean hasPrefixes() {
+    return !clients.current().tenantsByPrefix().isEmpty();
+  }
+
   /** Returns the name of the tenant that has a key, or null. */
   @Nullable String ofKey(byte[] key) {
     return clients.current().tenantOfKey(key);
@@ -122,16 +135,12 @@ final class TenantTable {
 
   /** Returns the size of a tenant's applied znodes, and of its keys in a keyspace. */
   Use useOf(Tenant tenant, Keyspace keys) {
-    Use sum = Use.NONE;
+    Use sum = tenant.useOfKeys(keys);
     for (String path : tenant.spec.paths()) {
       Znode top = tree.find(path);
       if (top != null) {
         sum = sum.plus(new Use(top.subtreeBytes(), 1 + top.descendants()));
       }
-    }
-    for (byte[] prefix : tenant.prefixes) {
-      Keyspace.Size size = keys.sizeOfPrefix(prefix);
-      sum = sum.plus(new Use(size.bytes(), size.keys()));
     }
     return sum;
   }

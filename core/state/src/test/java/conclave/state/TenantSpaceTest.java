@@ -10,6 +10,7 @@ import conclave.keyspace.KeyRange;
 import conclave.keyspace.Refusal;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request.DeleteRange;
+import conclave.keyspace.Request.LeaseGrant;
 import conclave.keyspace.Request.Put;
 import conclave.keyspace.Request.Txn;
 import conclave.protocol.CreateMode;
@@ -237,5 +238,45 @@ class TenantSpaceTest {
 
     assertThat(client.state.treeBytes()).isLessThanOrEqualTo(LIMIT);
     assertThat(shared.grow("/second", 10)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"big/", "unlimited/", "no-tenant/"})
+  void keysThatFillTheirQuotaStopOnlyTheirOwnTenant(String prefix) {
+    shared.define("big", "prefix=big/", "bytes=" + SharedState.LIMIT);
+    shared.define("unlimited", "prefix=unlimited/");
+    shared.define("calm", "prefix=calm/");
+    assertThat(shared.growKeys(prefix, 49)).isTrue();
+
+    assertThat(shared.growKeys(prefix, 2)).isFalse();
+
+    assertThat(shared.hasAlarm()).isFalse();
+    assertThat(shared.growKeys("a/", 1)).isTrue();
+    assertThat(shared.growKeys("calm/", 1)).isTrue();
+    assertThat(shared.execute(new LeaseGrant(1, 60))).isInstanceOf(Reply.LeaseGrant.class);
+    assertThat(shared.put(prefix)).isFalse();
+  }
+
+  @Test
+  void furtherTenantsStayWithinTheReserveOfTheKeys() {
+    shared.growKeys("no-tenant/", 51);
+    for (int i = 0; i < 30; i++) {
+      shared.define("t" + i, "prefix=t" + i + "/");
+      shared.growKeys("t" + i + "/", 20);
+    }
+
+    assertThat(client.state.keys().keyspace().sizeBytes())
+        .isBetween(55 * SharedState.PERCENT, SharedState.LIMIT / 2 / 8 * 9);
+  }
+
+  @Test
+  void leakedLeasesStopOnlyFurtherLeases() {
+    long id = 1;
+    while (!(shared.execute(new LeaseGrant(id, 60)) instanceof Reply.Refused)) {
+      id++;
+    }
+
+    assertThat(shared.hasAlarm()).isFalse();
+    assertThat(shared.growKeys("a/", 2)).isTrue();
   }
 }

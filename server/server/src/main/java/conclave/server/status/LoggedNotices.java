@@ -98,9 +98,9 @@ public final class LoggedNotices implements Notices {
   }
 
   @Override
-  public void keysRefused(long wouldBe, long limit) {
+  public void keysRefused(String what, long wouldBe, long limit) {
     refusals.add(LimitKey.KEYS, 1);
-    Notices.super.keysRefused(wouldBe, limit);
+    Notices.super.keysRefused(what, wouldBe, limit);
   }
 
   private void warn(LogRate rate, String text) {
