@@ -66,14 +66,16 @@ class CertAccessTest {
 
   @Test
   void tenantGetsItsPathAndKeysInASecureEnsemble() throws Exception {
-    cert("client mail");
+    assertThat(cert("client mail")).contains("etcdctl --endpoints");
     cert("client other-mail");
+    cert("client old-mail");
     Path file =
         Files.writeString(
             dir.resolve("tenants.yaml"),
             """
             tenants:
               mail: {logins: ["x509:CN=mail", "etcd:mail"], paths: [/post/mail], prefixes: [mail/]}
+              old: {logins: ["etcd:old-mail"], prefixes: [old-mail/]}
             """);
     String admin = " --profile " + dir.resolve("admin.profile");
 
@@ -89,6 +91,9 @@ class CertAccessTest {
     as("mail", 1, "get /post/mail/a");
     as("mail", 1, "key get mail/a");
     as("admin", 0, "get /post/mail/a");
+    cert("client old-mail --prefix old-mail/");
+    assertThat(run(0, "tenant remove --dry-run old" + admin)).contains("other roles: CN=old-mail");
+    assertThat(cert("revoke old-mail")).contains("is a login of the tenant old");
   }
 
   private String cert(String line) {

@@ -120,6 +120,9 @@ class TenantCommandTest {
 
     as("shop", 0, "create /svc/shop/a");
     as("", 1, "create /svc/shop/b");
+    as("shop", 0, "delete /svc/shop/a");
+    as("", 1, "delete /svc/shop");
+    as("shop", 0, "create /svc/shop/a");
     as("", 0, "key put shop/a 1");
     assertThat(as(ADMIN, 0, "tenant list"))
         .containsPattern("shop +entries +3 +4 +75 %")
@@ -143,6 +146,14 @@ class TenantCommandTest {
   }
 
   @Test
+  void limitsBeyondTheServersMemoryAreNamed() throws Exception {
+    Path file = file("huge: {prefixes: [huge/], limits: {bytes: 1TiB}}");
+
+    assertThat(as(ADMIN, 0, "tenant apply --dry-run " + file))
+        .contains("(maxTreeBytes)", "(etcdQuotaBackendBytes)");
+  }
+
+  @Test
   void onlyTheEntriesThatApplyHasAddedAreRemoved() throws Exception {
     as(ADMIN, 0, "create /old");
     as(ADMIN, 0, "shell setAcl /old auth::cdrwa,world:anyone:r," + login("own") + ":cdrwa");
@@ -154,7 +165,9 @@ class TenantCommandTest {
 
     apply(0, tenant.formatted(login("own"), login("second")));
     assertThat(acl("/old")).contains("second").doesNotContain("first");
-    as(ADMIN, 0, "tenant remove old");
+    assertThat(as(ADMIN, 0, "tenant remove old"))
+        .contains("digest:own:x can still use /old", "/old stays open")
+        .doesNotContain("second:x can still");
 
     assertThat(acl("/old")).isEqualTo(before);
     as("", 0, "stat /old/data");

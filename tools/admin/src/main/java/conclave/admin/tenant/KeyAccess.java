@@ -68,6 +68,20 @@ record KeyAccess(KeyUsers users, boolean admitsOnlyRoot, TenantPlan plan) {
     return steps;
   }
 
+  /** Names the roles that a tenant's users keep without its own role. */
+  void warnOfRemaining(TenantSpec tenant) {
+    for (String user : hasRole(tenant) ? Logins.forKeys(tenant) : List.<String>of()) {
+      List<String> others =
+          users.roles(user).orElse(List.of()).stream()
+              .filter(it -> !it.equals(roleOf(tenant)))
+              .toList();
+      if (!others.isEmpty()) {
+        plan.warn(
+            "etcd's user %s keeps its other roles: %s.".formatted(user, String.join(", ", others)));
+      }
+    }
+  }
+
   List<Step> additions(TenantSpec wanted) {
     if (!hasRole(wanted)) {
       return List.of();

@@ -30,6 +30,9 @@ import java.util.stream.Stream;
  */
 record PathAccess(
     BlockingClient client, List<Acl> administrators, Set<Protected> protections, TenantPlan plan) {
+  private static final List<Acl> READ_AND_CREATE =
+      List.of(new Acl(Acl.READ | Acl.CREATE, Id.ANYONE));
+
   /** The entries that exist for a tenant after some steps. */
   record Additions(List<Grant> grants, List<Step> steps) {}
 
@@ -61,6 +64,24 @@ record PathAccess(
       }
     }
     return steps;
+  }
+
+  /** Names the access that a tenant keeps without its grants. */
+  void warnOfRemaining(TenantSpec tenant) {
+    for (String path : tenant.paths()) {
+      List<Acl> acl = aclOf(path).orElse(List.of());
+      if (isOpen(acl)) {
+        plan.warn(
+            "%s stays open to all clients, without limits. Close it by setAcl.".formatted(path));
+      }
+      Logins.forZnodes(tenant).stream()
+          .filter(login -> !tenant.grants().contains(new Grant(path, login)))
+          .filter(login -> acl.stream().anyMatch(it -> it.id().equals(Logins.idOf(login))))
+          .forEach(login ->
+              plan.warn(
+                  "%s can still use %s, because apply hasn't added that entry. Remove it by setAcl, or by \"conclave cert revoke\"."
+                      .formatted(Logins.shown(login), path)));
+    }
   }
 
   private static boolean isWanted(Grant grant, TenantSpec wanted) {
@@ -140,8 +161,14 @@ record PathAccess(
       plan.warn(
           "Without protect.subtrees, a closed path doesn't protect the open znodes below it.");
     }
+    if (!own.isEmpty() && !protections.contains(Protected.ROOT) && TopZnodes.isTop(path)) {
+      plan.warn("Without protect.root, every client can delete an empty path directly below /.");
+    }
+    // The parent's ACL decides who may delete the path, and put another znode in its place.
     List<Acl> ofParents =
-        protections.contains(Protected.ROOT) ? joined(administrators, Acl.READ_ONLY) : Acl.OPEN;
+        protections.contains(Protected.ROOT)
+            ? joined(administrators, Acl.READ_ONLY)
+            : administrators.isEmpty() ? Acl.OPEN : joined(administrators, READ_AND_CREATE);
     List<Acl> acl = own.isEmpty() ? Acl.OPEN : joined(administrators, own);
     return new Step(
         tenant,

@@ -18,6 +18,7 @@ import conclave.protocol.tenant.TenantSpec;
 import conclave.report.Api;
 import conclave.report.SizeList;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -88,7 +90,36 @@ public final class TenantPlanner {
     wanted.forEach(tenant -> define(present(tenant.name()), tenant, recorded));
     wanted.stream().filter(KeyAccess::hasRole).findFirst().ifPresent(keys::enableFor);
     warnOfMembers(members).forEach(plan::warn);
+    warnOfSum(all.values(), _ -> true, Figure.MAX_TREE_BYTES, "all tenants", "maxTreeBytes");
+    warnOfSum(
+        all.values(),
+        tenant -> tenant.paths().isEmpty(),
+        Figure.ETCD_QUOTA_BYTES,
+        "the tenants with only keys",
+        "etcdQuotaBackendBytes");
     return plan;
+  }
+
+  private void warnOfSum(
+      Collection<TenantSpec> all,
+      Predicate<TenantSpec> counts,
+      Figure limit,
+      String whose,
+      String setting) {
+    long sum =
+        all.stream().filter(counts).mapToLong(it -> Math.max(0, it.limit(TenantLimit.BYTES))).sum();
+    members.stream()
+        .mapToLong(member -> member.figure(limit))
+        .filter(most -> most > 0 && most < sum)
+        .min()
+        .ifPresent(most ->
+            plan.warn(
+                "The bytes of %s add up to %s, but the servers have %s (%s). The large tenants may be refused below their limits."
+                    .formatted(
+                        whose,
+                        LimitText.rounded(TenantLimit.BYTES, sum),
+                        LimitText.rounded(TenantLimit.BYTES, most),
+                        setting)));
   }
 
   /** Returns the plan that removes a tenant and its access, and keeps its data. */
@@ -96,6 +127,8 @@ public final class TenantPlanner {
     Stored tenant = TenantStore.named(stored, name);
     removeAccess(tenant.spec(), TenantSpec.empty(name));
     plan.add(new Step(name, "remove the tenant, and keep its data", () -> store.delete(tenant)));
+    paths.warnOfRemaining(tenant.spec());
+    keys.warnOfRemaining(tenant.spec());
     return plan;
   }
 

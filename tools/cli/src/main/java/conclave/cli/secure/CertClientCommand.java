@@ -118,7 +118,7 @@ final class CertClientCommand extends FolderCommand {
           client.paths().isEmpty()
               ? """
               It has only what ACLs give to x509:CN=%s, and what etcd's user %1$s may do, if one exists. \
-              For more, repeat this command with --path or --prefix.\
+              For more, make it a login of a tenant, or repeat this command with --path or --prefix.\
               """
                   .formatted(name)
               : "Subtrees: " + String.join(", ", client.paths()));
@@ -147,19 +147,26 @@ final class CertClientCommand extends FolderCommand {
           "  conclave ls --profile %s %s"
               .formatted(quoted(home.resolve("client.profile")), quoted(top)));
     }
-    if (!prefixes.isEmpty()) {
+    boolean isForATenant =
+        !isOnlyForMetrics && client.paths().isEmpty() && client.prefixes().isEmpty();
+    if (!prefixes.isEmpty() || isForATenant && !target.etcdPorts().isEmpty()) {
       String endpoints =
           target.etcdPorts().stream()
               .map(Object::toString)
               .sorted()
               .collect(Collectors.joining(","));
       print("");
-      print("Keys that begin with: " + String.join(", ", client.prefixes()));
+      if (!isForATenant) {
+        print("Keys that begin with: " + String.join(", ", client.prefixes()));
+      }
       print("etcdctl:");
       print(
           "  etcdctl --endpoints=%s --cacert=%s --cert=%s --key=%3$s get --prefix %s"
               .formatted(
-                  quoted(endpoints), quoted(trust), quoted(key), quoted(client.prefixes().get(0))));
+                  quoted(endpoints),
+                  quoted(trust),
+                  quoted(key),
+                  isForATenant ? "PREFIX" : quoted(client.prefixes().get(0))));
     }
   }
 }

@@ -88,6 +88,6 @@ final class CertListCommand extends FolderCommand {
         Stream.concat(issued.paths().stream(), issued.prefixes().stream().map(key -> "keys " + key))
             .collect(Collectors.joining(", "));
     boolean hasAll = issued.kind() != Issued.Kind.CLIENT || issued.name().equals("admin");
-    return hasAll ? "all data" : granted.isEmpty() ? "none" : granted;
+    return hasAll ? "all data" : granted.isEmpty() ? "as in ACLs and tenants" : granted;
   }
 }

@@ -5,10 +5,13 @@ import static conclave.launch.secure.OperatorFolder.usage;
 
 import conclave.admin.connection.Target;
 import conclave.admin.security.StoredWithdrawals;
+import conclave.admin.subtree.DirectSession;
+import conclave.admin.tenant.TenantStore;
 import conclave.client.ConclaveClient;
 import conclave.launch.LaunchException;
 import conclave.protocol.security.Withdrawals;
 import conclave.protocol.security.Withdrawals.Entry;
+import conclave.protocol.tenant.TenantSpec;
 import conclave.server.auth.CertificateMarks;
 import java.io.IOException;
 import java.time.Duration;
@@ -68,8 +71,23 @@ public record Revocation(
               : folder.recordAccess(next, issued.paths(), issued.prefixes());
       new AccessRemoval(context, context.target(folder), issued, holder, dryRun)
           .run(folder, session);
+      warnOfTenants(issued.name(), session);
     }
     return true;
+  }
+
+  /** The operator's file defines the tenants, so a change here would last only until its apply. */
+  private void warnOfTenants(String name, ConclaveClient session)
+      throws LaunchException, IOException {
+    List<String> logins = List.of("x509:CN=" + name, TenantSpec.ETCD + name);
+    new TenantStore(DirectSession.of(context.target(folder), session, DirectSession.Meter.NONE))
+        .read().values().stream()
+            .map(TenantStore.Stored::spec)
+            .filter(tenant -> !Collections.disjoint(tenant.logins(), logins))
+            .forEach(tenant ->
+                context.warn(
+                    "%s is a login of the tenant %s. Change the logins in the tenants' file, and apply it."
+                        .formatted(name, tenant.name())));
   }
 
   /** The directory comes first, so that status --security notices an interrupted command. */
