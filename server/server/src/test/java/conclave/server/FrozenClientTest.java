@@ -10,6 +10,9 @@ import conclave.protocol.OpCode;
 import conclave.protocol.Request;
 import conclave.protocol.Xid;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -87,6 +90,37 @@ class FrozenClientTest {
             assertThat(replied).isEqualTo(xid[0]++);
           }
         }
+      }
+    }
+  }
+
+  /** Until version 2.9, kazoo pings only if it has also received nothing. */
+  @Test
+  void clientThatDoesNotPingBetweenRepliesKeepsItsLock(@TempDir Path dir) throws Exception {
+    try (ConclaveServer server =
+            Servers.start(dir, "tickTime=500", "nio.sessionlessCnxnTimeout=500");
+        RawClient admin = RawClient.connect(server.clientPort())) {
+      admin.ok(create("/slow", "", CreateMode.PERSISTENT));
+      admin.ok(create("/zookeeper/quota/slow", "", CreateMode.PERSISTENT));
+      admin.ok(
+          create(
+              "/zookeeper/quota/slow/zookeeper_limits",
+              "operationsPerSecond=20",
+              CreateMode.PERSISTENT));
+      awaitQuotas(server);
+      Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.clientPort());
+      try (RawClient client = RawClient.on(socket)) {
+        client.handshake(0, new byte[16], TIMEOUT_MS);
+        lockAndSend(client, "/slow", new Request.Exists("/slow", false), 130);
+        socket.setSoTimeout(TIMEOUT_MS / 3);
+        for (int answered = 0; answered < 130; ) {
+          try {
+            answered += client.readReply().xid() == Xid.PING ? 0 : 1;
+          } catch (SocketTimeoutException silence) {
+            client.ping();
+          }
+        }
+        assertThat(exists(admin, "/slow/lock")).isTrue();
       }
     }
   }

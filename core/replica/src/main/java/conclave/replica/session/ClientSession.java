@@ -242,6 +242,7 @@ public class ClientSession implements Client, Waiter, MovableClient {
       link.close();
     } else {
       session.touch(loop.nowNanos() / 1_000_000);
+      requests.heard();
     }
   }
 

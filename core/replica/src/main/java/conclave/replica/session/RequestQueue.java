@@ -55,6 +55,8 @@ final class RequestQueue {
   /** Pings and authentications, by seconds. */
   private final RecentCount atOnce = new RecentCount();
 
+  private boolean awaitsHeartbeat;
+
   /** An unknown request is the last one. */
   private boolean ended;
 
@@ -179,6 +181,26 @@ final class RequestQueue {
   private boolean mustWaitForEvents() {
     boolean areTooMany = session.tenant().expectedEvents() > loop.eventsPerTurn();
     return waitIf(areTooMany, WaitReason.EVENTS);
+  }
+
+  /**
+   * Some clients, such as kazoo 2.8, ping only after a third of their timeout without any reply.
+   * The steady replies at a limited rate would cost them their sessions.
+   */
+  private boolean mustWaitForHeartbeat() {
+    awaitsHeartbeat =
+        session.quota().hasRates()
+            && !session.isBeingReleased()
+            && session.silentMs() > session.timeoutMs() * 2L / 5;
+    return awaitsHeartbeat;
+  }
+
+  /** The client has extended its session. */
+  void heard() {
+    if (awaitsHeartbeat) {
+      awaitsHeartbeat = false;
+      loop.ready(session);
+    }
   }
 
   boolean mustWaitForTurn() {
@@ -353,7 +375,7 @@ final class RequestQueue {
   /** Processes the first request that waits, if there is one whose turn it is. */
   private boolean processFirst() {
     Waiting first = waiting.peekFirst();
-    if (first == null || loop.isPaused()) {
+    if (first == null || loop.isPaused() || mustWaitForHeartbeat()) {
       return false;
     }
     long waitedMs = (loop.nowNanos() - first.receivedNanos()) / 1_000_000;

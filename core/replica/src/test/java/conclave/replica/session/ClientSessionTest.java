@@ -468,6 +468,7 @@ class ClientSessionTest {
     int before = server.submitted.size();
     for (int i = 0; i < 100 * seconds; i++) {
       server.nowNanos += 10_000_000;
+      session.touch();
       server.checkTimedWaits();
       nextTurn();
     }
