@@ -145,6 +145,11 @@ final class TenantSpace {
     return !name.equals(largest) && useOf(tenants.named(name), keys).bytes() < largestBytes;
   }
 
+  /** Whether the last quarter of the reserve is kept for {@link #hasReserve}. */
+  boolean anyHasBytes() {
+    return tenants.all().stream().anyMatch(each -> each.spec().limit(TenantLimit.BYTES) >= 0);
+  }
+
   /** The tree has space, so the next time that it is full has another cause. */
   void forgetLargest() {
     writesToRecount = 0;

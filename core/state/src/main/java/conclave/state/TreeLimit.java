@@ -120,6 +120,9 @@ final class TreeLimit {
       large = tree.root();
     } else if (tenants.hasReserve(overlay.tenantUse.accountOf(path))) {
       return null;
+    } else if (excess > MemoryLimit.reserveBytes(limit) / 4 * 3 && tenants.anyHasBytes()) {
+      // Many small branches, each with a session of its own, would leave the tenants nothing.
+      large = tree.root();
     } else {
       large = largeAbove(path, moreBytes, limit, excess, caller);
     }

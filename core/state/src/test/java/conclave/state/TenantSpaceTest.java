@@ -230,6 +230,23 @@ class TenantSpaceTest {
   }
 
   @Test
+  void jobsWithASessionAndAPathEachLeaveAPartOfTheReserveToTenants() {
+    for (int job = 0; job < 500; job++) {
+      client.create("/job" + job);
+    }
+    for (int job = 0; job < 500; job++) {
+      client.open(100 + job);
+      client.as(100 + job);
+      shared.grow("/job" + job, 0.25);
+    }
+
+    client.as(Harness.SESSION);
+
+    assertThat(client.state.treeBytes()).isGreaterThan(LIMIT);
+    assertThat(shared.grow("/svc/a", 2)).isTrue();
+  }
+
+  @Test
   void largestTenantGetsNoReserve() {
     shared.define("big", "path=/big", "bytes=" + 2 * LIMIT);
     shared.define("second", "path=/second", "bytes=" + 2 * LIMIT);
