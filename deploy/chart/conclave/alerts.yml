@@ -92,7 +92,7 @@ groups:
         expr: max_over_time(tree_refusing[5m]) > 0
         labels: { severity: critical }
         annotations:
-          summary: "The tree of {{ $labels.job }} is full, and refuses writes in {{ or $labels.path \"etcd's keys\" }}."
+          summary: "The space for data in {{ $labels.job }} is full, and refuses writes in {{ or $labels.path \"etcd's keys\" }}."
       - alert: FullSoon
         # Without "for", because the server has already watched the growth for a minute or more.
         expr: min by (namespace, job, ensemble, tenant, limit, path) (full_in_seconds)

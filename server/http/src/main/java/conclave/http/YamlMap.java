@@ -92,7 +92,12 @@ public final class YamlMap {
       return reader.read(new YamlMap(file, "", root));
     } catch (MarkedYamlEngineException e) {
       String line = e.getProblemMark().map(mark -> ", line " + (mark.getLine() + 1)).orElse("");
-      throw new InvalidException(file + line + " is not YAML: " + e.getProblem() + "." + cause, e);
+      // Such a problem continues the sentence of its context.
+      String problem =
+          e.getProblem().startsWith("but ")
+              ? e.getContext() + ", " + e.getProblem()
+              : e.getProblem();
+      throw new InvalidException(file + line + " is not YAML: " + problem + "." + cause, e);
     } catch (YamlEngineException e) {
       throw new InvalidException(file + " is not YAML: " + e.getMessage() + "." + cause, e);
     } catch (InvalidException e) {

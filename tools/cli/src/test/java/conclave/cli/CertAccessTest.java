@@ -96,6 +96,30 @@ class CertAccessTest {
     assertThat(cert("revoke old-mail")).contains("is a login of the tenant old");
   }
 
+  @Test
+  void applyOpensOrNamesTheParentsOfATenantsPaths() throws Exception {
+    cert("client tea");
+    as("admin", 0, "create -p /tea-room/tea");
+    as("admin", 0, "create -p /tea-shop/tea");
+    as("admin", 0, "create /tea-shop/other");
+    Path file =
+        Files.writeString(
+            dir.resolve("tea.yaml"),
+            """
+            tenants:
+              tea: {logins: ["x509:CN=tea"], paths: [/tea-room/tea, /tea-shop/tea], prefixes: [tea/]}
+              cup: {logins: ["etcd:cup"], paths: [/cup]}
+            """);
+
+    assertThat(run(0, "tenant apply " + file + " --profile " + dir.resolve("admin.profile")))
+        .contains(
+            "tea: let all clients read /tea-room",
+            "/tea-shop/tea is below /tea-shop, which tea may not read",
+            "tea has prefixes, but no login for them",
+            "cup has paths, but only logins for etcd");
+    as("tea", 0, "create /tea-room/tea/a");
+  }
+
   private String cert(String line) {
     return run(0, "cert " + line + " --dir " + dir);
   }

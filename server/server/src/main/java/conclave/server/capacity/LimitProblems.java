@@ -72,10 +72,10 @@ public final class LimitProblems {
   }
 
   private String refusedByTree(LimitUse use) {
-    return "the tree is full (maxTreeBytes), and refuses "
-        + (use.key().owner() == Owner.KEYS
-            ? "puts of keys"
-            : "writes in " + path(reader.nameOf(use.key())));
+    return use.key().owner() == Owner.KEYS
+        ? "the space for keys is full (etcdQuotaBackendBytes, or what the znodes leave), and refuses puts"
+        : "the tree is full (maxTreeBytes), and refuses writes in "
+            + path(reader.nameOf(use.key()));
   }
 
   private String refused(LimitUse use) {

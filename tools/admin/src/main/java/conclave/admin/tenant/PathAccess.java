@@ -112,8 +112,12 @@ record PathAccess(
     List<Step> steps = new ArrayList<>();
     for (String path : wanted.paths()) {
       Optional<List<Acl>> acl = aclOf(path);
-      if (acl.isEmpty()) {
-        steps.add(creation(wanted.name(), path, logins));
+      boolean mayBeHidden =
+          protections.contains(Protected.SUBTREES)
+              && !logins.isEmpty()
+              && !before.paths().contains(path);
+      if (acl.isEmpty() || mayBeHidden && !acl.get().isEmpty()) {
+        steps.addAll(access(wanted.name(), path, logins, acl.isPresent()));
       }
       for (String login : logins) {
         Grant grant = new Grant(path, login);
@@ -146,13 +150,52 @@ record PathAccess(
     return Stream.concat(first.stream(), second.stream()).distinct().toList();
   }
 
-  private Step creation(String tenant, String path, List<String> logins) {
-    List<Acl> own = logins.stream().map(Logins::entryOf).toList();
-    SharedParents parents = SharedParents.of(client, path, own.stream().map(Acl::id).toList());
+  /** Returns the steps that let a tenant reach a path, and names what prevents that. */
+  private List<Step> access(String tenant, String path, List<String> logins, boolean exists) {
+    SharedParents parents =
+        SharedParents.of(client, path, logins.stream().map(Logins::idOf).toList());
     if (parents.closed() != null && protections.contains(Protected.SUBTREES)) {
-      plan.refuse(
-          "%s is below %s, which %s may not read.".formatted(path, parents.closed(), tenant));
+      String text =
+          "%s is below %s, which %s may not read. Allow that by setAcl, or choose another path."
+              .formatted(path, parents.closed(), tenant);
+      if (exists) {
+        plan.warn(text);
+      } else {
+        plan.refuse(text);
+      }
     }
+    if (!logins.isEmpty()) {
+      warnOfDeletions(Paths.parent(path), parents);
+    }
+    // The parent's ACL decides who may delete the path, and put another znode in its place.
+    List<Acl> ofParents =
+        protections.contains(Protected.ROOT)
+            ? joined(administrators, Acl.READ_ONLY)
+            : administrators.isEmpty() ? Acl.OPEN : joined(administrators, READ_AND_CREATE);
+    Runnable prepare = () -> parents.prepare(client, ofParents);
+    List<Step> steps = new ArrayList<>();
+    if (parents.privateTop() != null) {
+      steps.add(new Step(tenant, "let all clients read " + parents.privateTop(), prepare));
+    }
+    if (!exists) {
+      steps.add(creation(tenant, path, logins, prepare));
+    }
+    return steps;
+  }
+
+  private void warnOfDeletions(String parent, SharedParents parents) {
+    if (parent.equals(Paths.ROOT) && !protections.contains(Protected.ROOT)) {
+      plan.warn("Without protect.root, every client can delete an empty path directly below /.");
+    } else if (parents.open().contains(parent)
+        && client.getAcl(parent).stream()
+            .anyMatch(it -> it.id().equals(Id.ANYONE) && (it.perms() & Acl.DELETE) != 0)) {
+      plan.warn(
+          "Every client can delete an empty path in %s. Close it by setAcl.".formatted(parent));
+    }
+  }
+
+  private Step creation(String tenant, String path, List<String> logins, Runnable prepareParents) {
+    List<Acl> own = logins.stream().map(Logins::entryOf).toList();
     if (!own.isEmpty() && administrators.isEmpty()) {
       plan.warn(
           "You have no login, so you will have no access to the new closed paths. To keep it, add --auth digest:USER:PASSWORD.");
@@ -161,14 +204,6 @@ record PathAccess(
       plan.warn(
           "Without protect.subtrees, a closed path doesn't protect the open znodes below it.");
     }
-    if (!own.isEmpty() && !protections.contains(Protected.ROOT) && TopZnodes.isTop(path)) {
-      plan.warn("Without protect.root, every client can delete an empty path directly below /.");
-    }
-    // The parent's ACL decides who may delete the path, and put another znode in its place.
-    List<Acl> ofParents =
-        protections.contains(Protected.ROOT)
-            ? joined(administrators, Acl.READ_ONLY)
-            : administrators.isEmpty() ? Acl.OPEN : joined(administrators, READ_AND_CREATE);
     List<Acl> acl = own.isEmpty() ? Acl.OPEN : joined(administrators, own);
     return new Step(
         tenant,
@@ -181,7 +216,7 @@ record PathAccess(
                         .map(Logins::shown)
                         .collect(Collectors.joining(", ", "for ", ""))),
         () -> {
-          parents.prepare(client, ofParents);
+          prepareParents.run();
           client.create(path, new byte[0], CreateMode.PERSISTENT, acl);
         });
   }

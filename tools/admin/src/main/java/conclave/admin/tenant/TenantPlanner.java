@@ -182,7 +182,26 @@ public final class TenantPlanner {
       plan.add(new Step(name, "record the removal", () -> store.update(last, version)));
     }
     keys.additions(wanted).forEach(plan::add);
+    if (!next.equals(before)) {
+      warnOfLogins(wanted);
+    }
     checkUse(before, wanted);
+  }
+
+  /** Each API has logins of its own, also for one certificate. */
+  private void warnOfLogins(TenantSpec tenant) {
+    if (!tenant.logins().isEmpty()
+        && !tenant.paths().isEmpty()
+        && Logins.forZnodes(tenant).isEmpty()) {
+      plan.warn(
+          tenant.name() + " has paths, but only logins for etcd. Add one such as x509:CN=NAME.");
+    }
+    if (!tenant.prefixes().isEmpty()
+        && Logins.forKeys(tenant).isEmpty()
+        && !tenant.logins().isEmpty()
+        && keys.admitsOnlyRoot()) {
+      plan.warn(tenant.name() + " has prefixes, but no login for them. Add etcd:USER.");
+    }
   }
 
   private static String changes(TenantSpec before, TenantSpec next) {
