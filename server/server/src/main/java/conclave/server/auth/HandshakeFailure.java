@@ -50,7 +50,8 @@ public final class HandshakeFailure {
     }
     String reason = detail.isEmpty() ? message : message + " (" + detail + ")";
     return reason.contains(NO_CERTIFICATE)
-        ? reason + "; if it has one with an Ed25519 or P-521 key, set sslProvider=JDK"
+        ? reason
+            + "; only if it has one with an Ed25519 or P-521 key, set ssl.sslProvider=JDK, or for members ssl.quorum.sslProvider=JDK"
         : reason;
   }
 

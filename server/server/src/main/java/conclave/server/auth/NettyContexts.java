@@ -40,7 +40,12 @@ final class NettyContexts {
   NettyContexts(SslContextBuilder builder, Tls tls, OwnKeys keys, List<X509Certificate> authorities)
       throws TlsException {
     List<String> protocols = protocols(tls);
-    SSLParameters jvm = enabledByJvm("TLS");
+    SSLContext ofJvm = contextOfJvm("TLS");
+    // The default suites are those of clients, which jdk.tls.client.cipherSuites restricts.
+    SSLParameters jvm =
+        new SSLParameters(
+            ofJvm.getSupportedSSLParameters().getCipherSuites(),
+            ofJvm.getDefaultSSLParameters().getProtocols());
     this.builder = builder.protocols(protocols);
     this.provider = TlsProvider.choose(tls, protocols, jvm, keys, authorities);
     builder.sslProvider(provider.isNative() ? SslProvider.OPENSSL_REFCNT : SslProvider.JDK);
@@ -93,7 +98,7 @@ final class NettyContexts {
       return tls.enabledProtocols();
     }
     String protocol = tls.protocol() == null ? "TLS" : tls.protocol();
-    List<String> enabled = List.of(enabledByJvm(protocol).getProtocols());
+    List<String> enabled = List.of(contextOfJvm(protocol).getDefaultSSLParameters().getProtocols());
     if (enabled.isEmpty()) {
       throw new TlsException(
           "ssl.protocol=%s is disabled in this JVM (jdk.tls.disabledAlgorithms in java.security)"
@@ -102,11 +107,11 @@ final class NettyContexts {
     return enabled;
   }
 
-  private static SSLParameters enabledByJvm(String protocol) throws TlsException {
+  private static SSLContext contextOfJvm(String protocol) throws TlsException {
     try {
       SSLContext context = SSLContext.getInstance(protocol);
       context.init(null, new TrustManager[0], null);
-      return context.getDefaultSSLParameters();
+      return context;
     } catch (GeneralSecurityException e) {
       throw new TlsException("this JVM doesn't support " + protocol, e);
     }

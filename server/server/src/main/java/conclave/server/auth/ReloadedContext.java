@@ -96,6 +96,14 @@ final class ReloadedContext<T> implements AutoCloseable {
     }
     if (purpose != null && !providers().equals(formerProviders)) {
       logProviders(purpose);
+      if (!providers().stream()
+          .map(TlsProvider::isNative)
+          .toList()
+          .equals(formerProviders.stream().map(TlsProvider::isNative).toList())) {
+        LOG.warn(
+            "The reloaded stores have changed the provider of TLS {}. BoringSSL refuses peers with Ed25519 or P-521 keys. While any peer has one, set ssl.sslProvider=JDK and ssl.quorum.sslProvider=JDK on all servers.",
+            purpose);
+      }
     }
   }
 

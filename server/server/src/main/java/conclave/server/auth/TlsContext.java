@@ -1,5 +1,6 @@
 package conclave.server.auth;
 
+import conclave.server.config.ServerConfig.Store;
 import conclave.server.config.ServerConfig.Tls;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
@@ -15,6 +16,7 @@ import java.security.cert.X509Certificate;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.CertPathTrustManagerParameters;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -77,7 +79,7 @@ final class TlsContext {
     List<X509Certificate> authorities =
         trusted == null || clientAuth(tls) == ClientAuth.NONE
             ? List.of()
-            : List.of(rules.trust().getAcceptedIssuers());
+            : likePeers(List.of(rules.trust().getAcceptedIssuers()), tls, tls.connectingKeyStore());
     NettyContexts contexts = new NettyContexts(builder, tls, keys, authorities);
     return material.track(new TlsSide(contexts, rules, revocations(tls, trusted), hosts));
   }
@@ -97,8 +99,19 @@ final class TlsContext {
             forClient(keys).trustManager(rules.trust()),
             tls,
             keys,
-            trusted == null ? List.of() : Stores.certificates(trusted));
+            likePeers(
+                trusted == null ? List.of() : Stores.certificates(trusted), tls, tls.keyStore()));
     return material.track(new TlsSide(contexts, rules, revocations(tls, trusted), hosts));
+  }
+
+  /** Members have keys of one kind, so the store for the other direction shows the peers' kind. */
+  private static List<X509Certificate> likePeers(
+      List<X509Certificate> authorities, Tls tls, Store other) {
+    return tls.keyStore().equals(tls.connectingKeyStore())
+        ? authorities
+        : Stream.concat(
+                authorities.stream(), Authorities.chains(other).stream().map(List::getFirst))
+            .toList();
   }
 
   /** For outgoing connections of other libraries. It checks revocations within the handshake. */

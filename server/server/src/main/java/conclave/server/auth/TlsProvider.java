@@ -38,6 +38,7 @@ record TlsProvider(boolean isNative, String description, boolean isUnwanted) {
           "SHA256withRSA", "SHA384withRSA", "SHA512withRSA", "SHA256withECDSA", "SHA384withECDSA");
 
   private static final int MAX_RSA_BITS = 8192;
+  private static final int MAX_EXPONENT_BITS = 33;
   private static final int MAX_NAMES_BYTES = 60_000;
 
   private static final String TICKETS = "jdk.tls.server.enableSessionTicketExtension";
@@ -52,7 +53,8 @@ record TlsProvider(boolean isNative, String description, boolean isUnwanted) {
   /**
    * @param protocols the port's versions of TLS
    * @param jvm the versions and suites that the JVM enables
-   * @param authorities of the peers' certificates; empty if they are unknown, or none is asked for
+   * @param authorities and other certificates with keys like the peers'; empty if they are unknown,
+   *     or none is asked for
    */
   static TlsProvider choose(
       Tls tls,
@@ -90,12 +92,18 @@ record TlsProvider(boolean isNative, String description, boolean isUnwanted) {
         && !provider.getName().startsWith("SunPKCS11-");
   }
 
-  /** Peers are likely to have keys of the same kind as their authority. */
+  /**
+   * Peers are likely to have keys of the same kind as their authority. A Java peer also withholds a
+   * chain whose root has a signature that BoringSSL doesn't offer.
+   */
   private static Optional<String> unusualAuthority(List<X509Certificate> authorities) {
     return authorities.stream()
-        .filter(authority -> !isSupported(authority.getPublicKey()))
+        .filter(authority ->
+            !isSupported(authority.getPublicKey())
+                || authority.getSigAlgName().equals("SHA512withECDSA"))
         .findFirst()
-        .map(authority -> "BoringSSL can't verify keys like that of " + nameOf(authority));
+        .map(authority ->
+            "BoringSSL can't verify a key or a signature like that of " + nameOf(authority));
   }
 
   /** BoringSSL sends all their names to each client, in one field of at most 64 KiB. */
@@ -127,7 +135,9 @@ record TlsProvider(boolean isNative, String description, boolean isUnwanted) {
   private static boolean isSupported(PublicKey key) {
     return switch (key) {
       case RSAPublicKey rsa ->
-          rsa.getAlgorithm().equals("RSA") && rsa.getModulus().bitLength() <= MAX_RSA_BITS;
+          rsa.getAlgorithm().equals("RSA")
+              && rsa.getPublicExponent().bitLength() <= MAX_EXPONENT_BITS
+              && rsa.getModulus().bitLength() <= MAX_RSA_BITS;
       case ECPublicKey ec ->
           Set.of(256, 384).contains(ec.getParams().getCurve().getField().getFieldSize());
       default -> false;

@@ -206,7 +206,13 @@ class TlsProviderTest {
 
   @ParameterizedTest
   @Tag("full")
-  @ValueSource(strings = {"ed25519", "ec -pkeyopt ec_paramgen_curve:P-521", "rsa-pss"})
+  @ValueSource(
+      strings = {
+        "ed25519",
+        "ec -pkeyopt ec_paramgen_curve:P-521",
+        "rsa-pss",
+        "rsa:2048 -pkeyopt rsa_keygen_pubexp:1099511627791"
+      })
   void anUnusualKeyOfTheServerOrTheAuthorityChoosesTheJdk(String kind) throws Exception {
     issue(P256, kind, P256);
     assertThat(server().provider().description()).contains("the JDK", "server");
@@ -214,6 +220,27 @@ class TlsProviderTest {
 
     issue(kind, P256, kind);
     assertThat(server().provider().description()).contains("the JDK", "ca");
+    assertThat(connect(server()).carriesData()).isTrue();
+  }
+
+  @Test
+  @Tag("full")
+  void anUnusualKeyForOutgoingConnectionsChoosesTheJdkForIncomingOnes() throws Exception {
+    issue(P256, P256, "ec -pkeyopt ec_paramgen_curve:P-521");
+
+    TlsSide server = server("ssl.client.keyStore.location=" + dir.resolve("client.pem"));
+
+    assertThat(connect(server).carriesData()).isTrue();
+  }
+
+  @Test
+  @Tag("full")
+  void aRootWithEcdsaAndSha512ChoosesTheJdk() throws Exception {
+    issue(P256 + " -sha512", P256, P256);
+    Files.writeString(
+        dir.resolve("client.pem"),
+        Files.readString(dir.resolve("client.pem")) + Files.readString(dir.resolve("ca.pem")));
+
     assertThat(connect(server()).carriesData()).isTrue();
   }
 
