@@ -93,7 +93,7 @@ public final class CallTicket implements Waiter, Requester {
 
   /** Counts a message that waits for no quota. */
   public void startAtOnce(int bytes) {
-    tenant().received(bytes, nowNanos());
+    tenant().received(bytes);
     tenant().answered();
   }
 
@@ -114,8 +114,8 @@ public final class CallTicket implements Waiter, Requester {
   }
 
   private void count(long nowNanos) {
-    tenant().started(nowNanos);
-    tenant().received(messageBytes, nowNanos);
+    tenant().started(messageBytes, nowNanos);
+    tenant().received(messageBytes);
     tenant().answered();
   }
 

@@ -54,9 +54,8 @@ public final class Tenant {
     figures.setOpaque(figure, figures.getPlain(figure) + amount);
   }
 
-  public void received(int bytes, long nowNanos) {
+  public void received(int bytes) {
     add(RECEIVED_BYTES, bytes);
-    use(bytes, nowNanos);
   }
 
   public void sent(int bytes, long nowNanos) {
@@ -71,7 +70,8 @@ public final class Tenant {
   }
 
   /** A request is being processed. */
-  public void started(long nowNanos) {
+  public void started(int bytes, long nowNanos) {
+    use(bytes, nowNanos);
     if (rates != null && quota.operationsPerSecond() > 0) {
       rates.operations.use(1, quota.operationsPerSecond(), nowNanos);
     }

@@ -220,9 +220,9 @@ public class ClientSession implements Client, Waiter, MovableClient {
     countBytes(bytes);
   }
 
-  /** Counts bytes that are about to be processed towards the tenant's quota and limits. */
+  /** Counts bytes that are about to be processed towards the tenant's use and limits. */
   void countBytes(int bytes) {
-    tenant().received(bytes, loop.nowNanos());
+    tenant().received(bytes);
     if (isServing() && loop.queues().hasTooManyBytes(tenant())) {
       requests.throttle();
     }
@@ -261,6 +261,7 @@ public class ClientSession implements Client, Waiter, MovableClient {
       link.refuse("a request of " + in.remaining() + " bytes");
       return;
     }
+    int frameBytes = in.remaining();
     int xid = in.readInt();
     int type = in.readInt();
     OpCode op = OpCode.of(type);
@@ -274,7 +275,7 @@ public class ClientSession implements Client, Waiter, MovableClient {
       loop.charge(this, SessionLoop.CONNECTION_BYTES + (long) SessionLoop.REPLY_BYTES * ids.size());
       requests.answeredAtOnce();
     } else {
-      request(xid, read(op, in), bytes);
+      request(xid, read(op, in), bytes, frameBytes);
     }
   }
 
@@ -293,6 +294,10 @@ public class ClientSession implements Client, Waiter, MovableClient {
    * @param bytes see {@link #processFrame}
    */
   public void request(int xid, Request request, int bytes) {
+    request(xid, request, bytes, bytes);
+  }
+
+  private void request(int xid, Request request, int bytes, int frameBytes) {
     requests.occupy(bytes);
     if (!isAuthenticated) {
       link.reportClosing("a request before authentication");
@@ -305,7 +310,7 @@ public class ClientSession implements Client, Waiter, MovableClient {
       requests.answeredAtOnce();
     } else {
       tenancy.learnPlace(request);
-      requests.add(xid, dialect.interpret(request), bytes);
+      requests.add(xid, dialect.interpret(request), bytes, frameBytes);
     }
   }
 

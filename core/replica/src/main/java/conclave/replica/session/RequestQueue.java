@@ -24,10 +24,16 @@ final class RequestQueue {
 
   /**
    * @param request null for an unknown one, which ends the connection
+   * @param frameBytes its length, which counts towards the tenant's rate when it is processed
    * @param throttled whether it waits for the request throttle
    */
   private record Waiting(
-      int xid, @Nullable Request request, int bytes, long receivedNanos, boolean throttled) {}
+      int xid,
+      @Nullable Request request,
+      int bytes,
+      int frameBytes,
+      long receivedNanos,
+      boolean throttled) {}
 
   /** Requests that may wait before no more are read. */
   private static final int MOST_WAITING = 1024;
@@ -102,14 +108,21 @@ final class RequestQueue {
     return request != null && request.op().isOrdered();
   }
 
-  void add(int xid, @Nullable Request request, int bytes) {
+  void add(int xid, @Nullable Request request, int bytes, int frameBytes) {
     if (session.isLeaving() && !isWrite(request)) {
       release(bytes);
     } else if (!session.isLeaving() && waiting.isEmpty() && admit(request)) {
+      session.tenant().started(frameBytes, loop.nowNanos());
       process(xid, request, bytes, loop.nowNanos());
     } else {
       waiting.addLast(
-          new Waiting(xid, request, bytes, loop.nowNanos(), waits.isActive(WaitReason.THROTTLE)));
+          new Waiting(
+              xid,
+              request,
+              bytes,
+              frameBytes,
+              loop.nowNanos(),
+              waits.isActive(WaitReason.THROTTLE)));
     }
   }
 
@@ -123,7 +136,7 @@ final class RequestQueue {
   /** An unknown request ends the connection, when everything before it is answered. */
   void addUnknown(int xid) {
     ended = true;
-    add(xid, null, 0);
+    add(xid, null, 0, 0);
   }
 
   /**
@@ -185,12 +198,14 @@ final class RequestQueue {
 
   /**
    * Some clients, such as kazoo 2.8, ping only after a third of their timeout without any reply.
-   * The steady replies at a limited rate would cost them their sessions.
+   * The steady replies at a limited rate would cost them their sessions. No client pings after
+   * closeSession.
    */
   private boolean mustWaitForHeartbeat() {
     awaitsHeartbeat =
         session.quota().hasRates()
             && !session.isBeingReleased()
+            && !(waiting.getLast().request() instanceof Request.CloseSession)
             && session.silentMs() > session.timeoutMs() * 2L / 5;
     return awaitsHeartbeat;
   }
@@ -208,7 +223,6 @@ final class RequestQueue {
   }
 
   private void process(int xid, @Nullable Request request, int bytes, long receivedNanos) {
-    session.tenant().started(loop.nowNanos());
     if (request == null) {
       // As in ZooKeeper, with zxid -1.
       session.reply(xid, -1, ErrorCode.UNIMPLEMENTED, Reply.NOTHING);
@@ -228,7 +242,7 @@ final class RequestQueue {
     } else if (loop.reads().serve(session, xid, request, receivedNanos)) {
       release(bytes);
     } else {
-      waiting.addFirst(new Waiting(xid, request, bytes, receivedNanos, false));
+      waiting.addFirst(new Waiting(xid, request, bytes, 0, receivedNanos, false));
       mustWaitForTurn();
     }
   }
@@ -407,6 +421,7 @@ final class RequestQueue {
       }
       release(first.bytes());
     } else {
+      session.tenant().started(first.frameBytes(), loop.nowNanos());
       process(first.xid(), first.request(), first.bytes(), first.receivedNanos());
     }
     return true;
@@ -443,6 +458,7 @@ final class RequestQueue {
         stopped
             || session.tenancy().isRefused()
             || waits.isActive(WaitReason.QUOTA)
+            || awaitsHeartbeat
             || loop.isAuditFull();
     leaveAudit();
     for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {

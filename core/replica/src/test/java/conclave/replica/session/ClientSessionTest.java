@@ -35,6 +35,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClientSessionTest {
   private static final Request READ = new Request.Exists("/", false);
@@ -499,6 +500,38 @@ class ClientSessionTest {
   }
 
   @Test
+  void pipelinedRequestsKeepToTheRateOfBytes() {
+    open();
+    limit("default", new ClientQuota(-1, 1000, -1, -1));
+    session.bytesReceived(100_000);
+    for (int xid = 1; xid <= 200; xid++) {
+      session.request(xid, WRITE, 500);
+    }
+    assertThat(answeredWithin(20)).isBetween(38, 42);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void slowedRequestsOfASilentClientContinueOnlyTowardsItsCloseSession(boolean closes) {
+    open();
+    limit("default", new ClientQuota(10, -1, -1, -1));
+    for (int xid = 1; xid <= 200; xid++) {
+      session.request(xid, WRITE, 0);
+    }
+    if (closes) {
+      session.request(201, new Request.CloseSession(), 0);
+    }
+    server.nowNanos += session.timeoutMs() / 2 * 1_000_000L;
+    int before = server.submitted.size();
+    server.checkTimedWaits();
+    nextTurn();
+    assertThat(server.submitted.size() > before).isEqualTo(closes);
+
+    session.disconnected();
+    assertThat(server.submitted).hasSizeLessThan(30);
+  }
+
+  @Test
   void disconnectingDoesNotBypassTheQuota() {
     open();
     limit("default", new ClientQuota(10, -1, -1, -1));
@@ -517,9 +550,9 @@ class ClientSessionTest {
   void aLargeRequestDelaysTheNextOneForSomeSeconds() {
     open();
     limit("ip:127.0.0.1", new ClientQuota(-1, 1000, -1, -1));
-    session.bytesReceived(1_000_000);
-    session.request(1, WRITE, 0);
-    assertThat(server.submitted).isEmpty();
+    session.request(1, WRITE, 1_000_000);
+    session.request(2, WRITE, 0);
+    assertThat(server.submitted).hasSize(1);
     assertThat(answeredWithin(4)).isZero();
     assertThat(answeredWithin(2)).isEqualTo(1);
   }
