@@ -52,18 +52,21 @@ record KeySpaceRule(
     if (!isBesideFullTree && !tenants.hasPrefixes()) {
       return Verdict.ALARM;
     }
-    // A lease has no place, but locks need one. So leases stop only if they have filled the space.
+    // A lease has no place, but locks need one. So all leases together count as one branch.
     boolean hasReserve =
         effect instanceof Effect.Grant
-            ? next.leaseBytes() <= quotaBytes / 2
+            ? isSmall(next.leaseBytes(), next)
             : !owners.isEmpty() && owners.stream().allMatch(owner -> hasReserve(owner, next));
     if (hasReserve && next.sizeBytes() <= limits.keyBytesWithReserve(tree.memoryBytes())) {
       return Verdict.FITS;
     }
     notices.keysRefused(
-        quotaBytes < limits.maxKeyBytes()
-            ? "bytes of etcd's keys beside the znodes (maxTreeBytes)"
-            : "bytes of etcd's keys (etcdQuotaBackendBytes)",
+        "bytes of etcd's keys (%s), with %s of leases,"
+            .formatted(
+                quotaBytes < limits.maxKeyBytes()
+                    ? "beside the znodes, within maxTreeBytes"
+                    : "etcdQuotaBackendBytes",
+                next.leaseBytes()),
         next.sizeBytes(),
         quotaBytes);
     return Verdict.REFUSED;
@@ -74,8 +77,15 @@ record KeySpaceRule(
     if (tenant == null) {
       return false;
     }
-    long thresholdBytes = MemoryLimit.thresholdBytes(quotaBytes, next.sizeBytes() - quotaBytes);
-    return tenants.named(tenant).useOfKeys(next).bytes() <= thresholdBytes
-        || next.sizeBytes() <= limits.maxKeyBytes() && space.hasReserve(tenant);
+    long bytes = tenants.named(tenant).useOfKeys(next).bytes();
+    // A tenant that has filled the keys' own quota needn't be the largest one, beside znodes.
+    boolean hasFilledQuota =
+        next.sizeBytes() > limits.maxKeyBytes()
+            && bytes > MemoryLimit.thresholdBytes(quotaBytes, 0);
+    return isSmall(bytes, next) || !hasFilledQuota && space.hasReserve(tenant);
+  }
+
+  private boolean isSmall(long branchBytes, Keyspace next) {
+    return branchBytes <= MemoryLimit.thresholdBytes(quotaBytes, next.sizeBytes() - quotaBytes);
   }
 }

@@ -286,8 +286,10 @@ class TenantSpaceTest {
         .isBetween(55 * SharedState.PERCENT, SharedState.LIMIT / 2 / 8 * 9);
   }
 
-  @Test
-  void leakedLeasesStopOnlyFurtherLeases() {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 51})
+  void leakedLeasesStopOnlyFurtherLeases(int percentOfKeys) {
+    shared.growKeys("no-tenant/", percentOfKeys);
     long id = 1;
     while (!(shared.execute(new LeaseGrant(id, 60)) instanceof Reply.Refused)) {
       id++;

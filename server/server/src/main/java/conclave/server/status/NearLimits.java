@@ -43,7 +43,9 @@ record NearLimits(ServerView view, SharedTree tree, IoLoops loops) {
         "etcdQuotaBackendBytes",
         view.keyLimitBytes(),
         tree.keyspace().sizeBytes(),
-        "keys" + mostly(sizes.getOrDefault(Api.KEYS, List.of())));
+        2 * tree.keyspace().leaseBytes() > tree.keyspace().sizeBytes()
+            ? "leases"
+            : "keys" + mostly(sizes.getOrDefault(Api.KEYS, List.of())));
     check(
         Api.ZNODES,
         "maxSessions",
