@@ -55,6 +55,14 @@ class HostNamesTest {
           .contains("shop_zk1");
       conclave.with("ls", "/", "--server", "shop_zk1:" + zookeeper, "--cacert", ca).run().orFail();
 
+      assertThat(
+              conclave
+                  .with("top", "hot", "--server", "shop_zk1:" + zookeeper, "--cacert", ca)
+                  .runMerged()
+                  .out())
+          .contains("Hot paths")
+          .doesNotContain("AdminServer");
+
       for (String command : List.of("key get k", "status")) {
         Command.Result refused =
             conclave

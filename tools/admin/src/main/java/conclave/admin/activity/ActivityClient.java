@@ -103,9 +103,15 @@ public record ActivityClient(
       return Answer.failed(name, failure.code() == Failure.Code.CLOSED ? closed() : failure);
     }
     HttpEndpoint port = query.lists(status);
-    return port == null
-        ? failed(name, NO_LISTS + ", and an AdminServer that can be reached from here")
-        : read(name, port, command.get(), type);
+    if (port != null) {
+      return read(name, port, command.get(), type);
+    }
+    return target
+        .etcdCommandsOf(server)
+        .map(ofEtcd -> read(name, ofEtcd, command.get(), type))
+        .filter(answer -> answer.gap() == null)
+        .orElseGet(
+            () -> failed(name, NO_LISTS + ", and an AdminServer that can be reached from here"));
   }
 
   private Failure closed() {

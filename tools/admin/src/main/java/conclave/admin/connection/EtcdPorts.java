@@ -85,6 +85,11 @@ public final class EtcdPorts {
     return ports(contact.get());
   }
 
+  /** Returns the port of one member, if it has answered for that member's cluster. */
+  Optional<HttpEndpoint> of(HostPort member) {
+    return contactEntry(member.toString()).map(Contact::port);
+  }
+
   /** An address may be a client port, which would log a request as bad input. */
   private HttpEndpoint unconfirmed(String entry) {
     return target

@@ -7,6 +7,7 @@ import conclave.client.SaslOptions;
 import conclave.client.TlsOptions;
 import conclave.protocol.EnsembleMember;
 import conclave.protocol.HostPort;
+import conclave.protocol.status.MemberState;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -199,5 +200,12 @@ public record Target(String servers, ClientOptions options, List<URI> etcd) {
    */
   public List<HttpEndpoint> etcdPorts() {
     return new EtcdPorts(this).find();
+  }
+
+  /** Returns the commands at a member's port for etcd, which it has if it is started as etcd. */
+  public Optional<HttpEndpoint> etcdCommandsOf(HostPort member) {
+    return new EtcdPorts(this)
+        .of(member)
+        .map(port -> withLogin(endpoint(port.url().resolve(MemberState.COMMANDS_PATH))));
   }
 }
