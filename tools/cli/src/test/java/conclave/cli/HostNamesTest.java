@@ -55,13 +55,12 @@ class HostNamesTest {
           .contains("shop_zk1");
       conclave.with("ls", "/", "--server", "shop_zk1:" + zookeeper, "--cacert", ca).run().orFail();
 
-      assertThat(
-              conclave
-                  .with("top", "hot", "--server", "shop_zk1:" + zookeeper, "--cacert", ca)
-                  .runMerged()
-                  .out())
-          .contains("Hot paths")
-          .doesNotContain("AdminServer");
+      List<Object> atZooKeeper = List.of("--server", "shop_zk1:" + zookeeper, "--cacert", ca);
+      Path tenants =
+          Files.writeString(dir.resolve("tenants.yaml"), "tenants: {k: {prefixes: [k]}}");
+      conclave.with("tenant", "apply", tenants, atZooKeeper).run().orFail();
+      assertThat(conclave.with("tenant", "list", atZooKeeper).run().orFail())
+          .containsPattern("k +entries +1 ");
 
       for (String command : List.of("key get k", "status")) {
         Command.Result refused =

@@ -205,9 +205,13 @@ final class RequestQueue {
     awaitsHeartbeat =
         session.quota().hasRates()
             && !session.isBeingReleased()
-            && !(waiting.getLast().request() instanceof Request.CloseSession)
+            && !isClosing()
             && session.silentMs() > session.timeoutMs() * 2L / 5;
     return awaitsHeartbeat;
+  }
+
+  private boolean isClosing() {
+    return !waiting.isEmpty() && waiting.getLast().request() instanceof Request.CloseSession;
   }
 
   /** The client has extended its session. */
@@ -423,6 +427,10 @@ final class RequestQueue {
     } else {
       session.tenant().started(first.frameBytes(), loop.nowNanos());
       process(first.xid(), first.request(), first.bytes(), first.receivedNanos());
+      if (isClosing() && session.quota().hasRates()) {
+        // The expiry would drop the last writes of a client that waits for its closeSession.
+        session.touch();
+      }
     }
     return true;
   }

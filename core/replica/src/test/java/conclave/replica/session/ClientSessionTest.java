@@ -526,6 +526,7 @@ class ClientSessionTest {
     server.checkTimedWaits();
     nextTurn();
     assertThat(server.submitted.size() > before).isEqualTo(closes);
+    assertThat(session.silentMs() == 0).isEqualTo(closes);
 
     session.disconnected();
     assertThat(server.submitted).hasSizeLessThan(30);

@@ -52,6 +52,9 @@ public final class ActivityPages implements AutoCloseable {
   /** The answer to {@code secu}, for etcd's port, which may show it only like the settings. */
   private static final String SECURITY = "security";
 
+  /** The AdminServer has this one among its commands. */
+  private static final String TENANTS = "tenants";
+
   static final Set<String> NAMES =
       Set.of("activity", "authors", "certificates", "diagnostics", "events", "limits", "sizes");
 
@@ -92,7 +95,7 @@ public final class ActivityPages implements AutoCloseable {
     routes.add(
         Routes.GET,
         path ->
-            Stream.concat(NAMES.stream(), Stream.of(SECURITY))
+            Stream.concat(NAMES.stream(), Stream.of(SECURITY, TENANTS))
                 .anyMatch(name -> path.equals(MemberState.COMMANDS_PATH + "/" + name)),
         thread.running(this::page));
   }
@@ -110,7 +113,7 @@ public final class ActivityPages implements AutoCloseable {
           case "certificates" -> access.isAdministrator(request);
           case "sizes" ->
               viewer.sees(request.parameters().containsKey("prefix") ? Api.KEYS : Api.ZNODES);
-          case "diagnostics", SECURITY ->
+          case "diagnostics", SECURITY, TENANTS ->
               access.viewer(request).apis().size() == Api.values().length;
           default -> !viewer.apis().isEmpty();
         };
@@ -161,6 +164,7 @@ public final class ActivityPages implements AutoCloseable {
                           each.isConnected()))
                   .toList(),
               access.isSuper(request) ? view.config().security().superDigest() : null);
+      case TENANTS -> new ClientAnswers(view, access).tenants(request);
       case SECURITY -> new PortFinding.Lines(FourLetterWords.security(view));
       default -> ServerDiagnostics.of(view);
     };
