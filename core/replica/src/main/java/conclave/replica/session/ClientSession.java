@@ -292,12 +292,9 @@ public class ClientSession implements Client, Waiter, MovableClient {
    * Processes a request, or lets it wait for its turn.
    *
    * @param bytes see {@link #processFrame}
+   * @param frameBytes what it counts towards its tenant's rate
    */
-  public void request(int xid, Request request, int bytes) {
-    request(xid, request, bytes, bytes);
-  }
-
-  private void request(int xid, Request request, int bytes, int frameBytes) {
+  public void request(int xid, Request request, int bytes, int frameBytes) {
     requests.occupy(bytes);
     if (!isAuthenticated) {
       link.reportClosing("a request before authentication");

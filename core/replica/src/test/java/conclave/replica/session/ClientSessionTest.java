@@ -120,17 +120,17 @@ class ClientSessionTest {
   void eachChangeOfSyncLimitIsAnnouncedBeforeTheNextReply() {
     open();
     server.usesSyncLimit = true;
-    session.request(1, new Request.GetData(Extensions.PATH, false), 0);
-    session.request(2, READ, 0);
+    session.request(1, new Request.GetData(Extensions.PATH, false), 0, 0);
+    session.request(2, READ, 0, 0);
     assertThat(link.news()).containsExactly("syncLimit 1", "1@1", "2@1");
 
-    session.request(3, WRITE, 0);
+    session.request(3, WRITE, 0, 0);
     server.usesSyncLimit = false;
     answer(5);
     assertThat(link.news()).containsExactly("syncLimit 0", "3@5");
 
     server.usesSyncLimit = true;
-    session.request(-2, new Request.Ping(), 0);
+    session.request(-2, new Request.Ping(), 0, 0);
     assertThat(link.news()).containsExactly("syncLimit 1", "-2@5");
   }
 
@@ -138,8 +138,8 @@ class ClientSessionTest {
   void clientsOfZooKeeperAndClickHouseGetNoNoticeAboutSyncLimit() {
     open();
     server.usesSyncLimit = true;
-    session.request(1, READ, 0);
-    session.request(2, new Request.GetData(KeeperFlag.PATH, false), 0);
+    session.request(1, READ, 0, 0);
+    session.request(2, new Request.GetData(KeeperFlag.PATH, false), 0, 0);
     assertThat(link.news()).containsExactly("1@1", "2@1");
   }
 
@@ -154,10 +154,10 @@ class ClientSessionTest {
   @Test
   void aReadWaitsForTheWriteBeforeItAndEverythingBehindWaitsForTheRead() {
     open();
-    session.request(1, WRITE, 0);
-    session.request(2, READ, 0);
-    session.request(3, WRITE, 0);
-    session.request(4, READ, 0);
+    session.request(1, WRITE, 0, 0);
+    session.request(2, READ, 0, 0);
+    session.request(3, WRITE, 0, 0);
+    session.request(4, READ, 0, 0);
     assertThat(link.news()).isEmpty();
     assertThat(server.submitted).hasSize(1);
     answer(5);
@@ -174,27 +174,27 @@ class ClientSessionTest {
           server.lastAppliedZxid = 9;
           server.offer(event(9));
         };
-    session.request(1, READ, 0);
+    session.request(1, READ, 0, 0);
     assertThat(link.news()).containsExactly("event /a@9", "1@9");
   }
 
   @Test
   void aPingIsAnsweredAtOnceAndNeverAheadOfAReplyInProcess() {
     open();
-    session.request(1, WRITE, 0);
+    session.request(1, WRITE, 0, 0);
     server.lastAppliedZxid = 8;
     server.offer(event(8));
-    session.request(-2, new Request.Ping(), 0);
+    session.request(-2, new Request.Ping(), 0, 0);
     assertThat(link.news()).containsExactly("event /a@8", "-2@1");
     answer(9);
-    session.request(-2, new Request.Ping(), 0);
+    session.request(-2, new Request.Ping(), 0, 0);
     assertThat(link.news()).containsExactly("1@9", "-2@9");
   }
 
   @Test
   void anUnknownRequestEndsTheConnectionAfterTheRepliesBeforeIt() {
     open();
-    session.request(1, WRITE, 0);
+    session.request(1, WRITE, 0, 0);
     JuteWriter unknown = new JuteWriter();
     unknown.writeInt(2);
     unknown.writeInt(77);
@@ -212,13 +212,13 @@ class ClientSessionTest {
     ClientSession greedy = session;
     RecordingLink otherLink = openFrom("127.0.0.2");
     for (int xid = 1; xid <= 100; xid++) {
-      greedy.request(xid, READ, 0);
+      greedy.request(xid, READ, 0, 0);
     }
     int inFirstTurn = link.news().size();
     assertThat(inFirstTurn).isBetween(1, 50);
 
     RecordingLink greedyLink = link;
-    session.request(1, READ, 0);
+    session.request(1, READ, 0, 0);
     nextTurn();
     nextTurn();
     assertThat(otherLink.news()).containsExactly("1@1");
@@ -235,7 +235,7 @@ class ClientSessionTest {
   @Test
   void aLostWriteAndAMovedSessionEndTheConnectionWithoutAReply() {
     open();
-    session.request(1, WRITE, 0);
+    session.request(1, WRITE, 0, 0);
     Submission lost = next();
     Answers.lose(lost);
     deliver(lost);
@@ -244,7 +244,7 @@ class ClientSessionTest {
     link.closed = false;
     session = newSession();
     open();
-    session.request(1, WRITE, 0);
+    session.request(1, WRITE, 0, 0);
     Submission moved = next();
     Answers.answer(moved, 5, ErrorCode.SESSION_MOVED);
     deliver(moved);
@@ -255,13 +255,13 @@ class ClientSessionTest {
   @Test
   void writesSentBeforeDisconnectingAreExecuted() {
     open();
-    session.request(1, WRITE, 0);
-    session.request(2, READ, 0);
-    session.request(3, WRITE, 0);
+    session.request(1, WRITE, 0, 0);
+    session.request(2, READ, 0, 0);
+    session.request(3, WRITE, 0, 0);
     link.onResume =
         () -> {
-          session.request(4, READ, 0);
-          session.request(5, new Request.CloseSession(), 0);
+          session.request(4, READ, 0, 0);
+          session.request(5, new Request.CloseSession(), 0, 0);
         };
     session.disconnected();
     assertThat(server.submitted)
@@ -277,7 +277,7 @@ class ClientSessionTest {
     open();
     for (int xid = 1; xid <= 3; xid++) {
       assertThat(session.acceptsFrames()).isTrue();
-      session.request(xid, WRITE, 0);
+      session.request(xid, WRITE, 0, 0);
     }
     assertThat(session.acceptsFrames()).isFalse();
     answer(5);
@@ -293,14 +293,14 @@ class ClientSessionTest {
     server.settings = FakeServer.settings(1000, 10_000);
     session = newSession();
     open();
-    session.request(1, WRITE, 6_000);
-    session.request(2, READ, 5_000);
+    session.request(1, WRITE, 6_000, 6_000);
+    session.request(2, READ, 5_000, 5_000);
     assertThat(session.acceptsFrames()).isFalse();
     answer(5);
     assertThat(session.acceptsFrames()).isTrue();
-    session.request(3, READ, 700);
-    session.request(4, WRITE, 80);
-    session.request(5, READ, 9);
+    session.request(3, READ, 700, 700);
+    session.request(4, WRITE, 80, 80);
+    session.request(5, READ, 9, 9);
     session.disconnected();
     Submission last = next();
     Answers.answer(last, 6, ErrorCode.OK);
@@ -325,7 +325,7 @@ class ClientSessionTest {
   void aTurnEndsOnlyWhenTheEventLoopHasLookedAtItsSockets() {
     open();
     for (int xid = 1; xid <= 100; xid++) {
-      session.request(xid, READ, 0);
+      session.request(xid, READ, 0, 0);
     }
     link.news();
     server.processDeliveries();
@@ -344,7 +344,7 @@ class ClientSessionTest {
     }
     RecordingLink calm = openFrom("127.0.0.2");
     crowd.forEach(ClientSession::inputEnded);
-    session.request(1, READ, 0);
+    session.request(1, READ, 0, 0);
     nextTurn();
     assertThat(calm.news()).containsExactly("1@1");
     assertThat(links).filteredOn(each -> each.closed).hasSizeLessThan(3);
@@ -364,9 +364,9 @@ class ClientSessionTest {
     }
     openFrom("127.0.0.2");
     for (int xid = 1; xid <= 11; xid++) {
-      session.request(xid, WRITE, 0);
+      session.request(xid, WRITE, 0, 0);
     }
-    calm.forEach(each -> each.request(1, WRITE, 0));
+    calm.forEach(each -> each.request(1, WRITE, 0, 0));
     assertThat(session.isThrottled()).isTrue();
     assertThat(calm.subList(0, 10)).noneMatch(ClientSession::isThrottled);
     assertThat(calm.get(10).isThrottled()).isTrue();
@@ -379,12 +379,12 @@ class ClientSessionTest {
     ClientSession large = session;
     openFrom("127.0.0.2");
     for (int xid = 1; xid <= 11; xid++) {
-      large.request(xid, WRITE, 0);
+      large.request(xid, WRITE, 0, 0);
     }
     answer(5);
     for (int xid = 1; xid <= 11; xid++) {
       answer(5);
-      session.request(xid, WRITE, 0);
+      session.request(xid, WRITE, 0, 0);
       assertThat(server.inFlight()).isGreaterThan(5);
     }
     assertThat(large.isThrottled()).isFalse();
@@ -417,9 +417,9 @@ class ClientSessionTest {
     ClientSession first = session;
     openFrom("127.0.0.1");
     session.bytesReceived(40);
-    session.request(1, new Request.Exists("/x", true), 0);
+    session.request(1, new Request.Exists("/x", true), 0, 0);
     first.bytesReceived(60);
-    first.request(1, WRITE, 0);
+    first.request(1, WRITE, 0, 0);
     answer(5);
 
     TenantUsage use = usage("127.0.0.1");
@@ -440,8 +440,8 @@ class ClientSessionTest {
   void timeInWhichRequestsWaitIsCounted() {
     server.settings = FakeServer.settings(1, Long.MAX_VALUE);
     open();
-    session.request(1, WRITE, 0);
-    session.request(2, WRITE, 0);
+    session.request(1, WRITE, 0, 0);
+    session.request(2, WRITE, 0, 0);
     assertThat(session.isThrottled()).isTrue();
     server.nowNanos = 70_000_000;
     answer(5);
@@ -482,10 +482,10 @@ class ClientSessionTest {
     limit("default", new ClientQuota(10, -1, -1, -1));
     // node-zookeeper-client begins with xid 0.
     for (int xid = 0; xid < 200; xid++) {
-      session.request(xid, WRITE, 0);
+      session.request(xid, WRITE, 0, 0);
     }
     assertThat(server.submitted).hasSizeBetween(10, 12);
-    session.request(-2, new Request.Ping(), 0);
+    session.request(-2, new Request.Ping(), 0, 0);
     assertThat(link.news()).hasSize(1);
     assertThat(answeredWithin(10)).isBetween(98, 102);
     assertThat(usage("127.0.0.1").quotaMs()).isBetween(9_000L, 10_100L);
@@ -505,7 +505,7 @@ class ClientSessionTest {
     limit("default", new ClientQuota(-1, 1000, -1, -1));
     session.bytesReceived(100_000);
     for (int xid = 1; xid <= 200; xid++) {
-      session.request(xid, WRITE, 500);
+      session.request(xid, WRITE, 500, 500);
     }
     assertThat(answeredWithin(20)).isBetween(38, 42);
   }
@@ -516,10 +516,10 @@ class ClientSessionTest {
     open();
     limit("default", new ClientQuota(10, -1, -1, -1));
     for (int xid = 1; xid <= 200; xid++) {
-      session.request(xid, WRITE, 0);
+      session.request(xid, WRITE, 0, 0);
     }
     if (closes) {
-      session.request(201, new Request.CloseSession(), 0);
+      session.request(201, new Request.CloseSession(), 0, 0);
     }
     server.nowNanos += session.timeoutMs() / 2 * 1_000_000L;
     int before = server.submitted.size();
@@ -537,9 +537,9 @@ class ClientSessionTest {
     open();
     limit("default", new ClientQuota(10, -1, -1, -1));
     for (int xid = 1; xid <= 200; xid++) {
-      session.request(xid, WRITE, 1);
+      session.request(xid, WRITE, 1, 1);
     }
-    session.request(201, new Request.CloseSession(), 0);
+    session.request(201, new Request.CloseSession(), 0, 0);
     int within = server.submitted.size();
     session.disconnected();
     assertThat(server.submitted).hasSize(within + 1);
@@ -551,8 +551,8 @@ class ClientSessionTest {
   void aLargeRequestDelaysTheNextOneForSomeSeconds() {
     open();
     limit("ip:127.0.0.1", new ClientQuota(-1, 1000, -1, -1));
-    session.request(1, WRITE, 1_000_000);
-    session.request(2, WRITE, 0);
+    session.request(1, WRITE, 1_000_000, 1_000_000);
+    session.request(2, WRITE, 0, 0);
     assertThat(server.submitted).hasSize(1);
     assertThat(answeredWithin(4)).isZero();
     assertThat(answeredWithin(2)).isEqualTo(1);
@@ -561,14 +561,14 @@ class ClientSessionTest {
   @Test
   void theTenantChangesOnlyWhileNoRequestIsInProcess() {
     open();
-    session.request(1, WRITE, 0);
+    session.request(1, WRITE, 0, 0);
     limit("/a", new ClientQuota(10, -1, -1, 7));
-    session.request(2, WRITE, 0);
+    session.request(2, WRITE, 0, 0);
     assertThat(session.tenantKey()).isEqualTo("127.0.0.1");
     answer(5);
     answer(6);
     session.updateTenant();
-    session.request(3, new Request.Exists("/a/b", true), 0);
+    session.request(3, new Request.Exists("/a/b", true), 0, 0);
     assertThat(session.tenantKey()).isEqualTo("/a");
     assertThat(usage("/a").sessions()).isEqualTo(1);
     assertThat(usage("/a").watches()).isEqualTo(1);
@@ -588,10 +588,10 @@ class ClientSessionTest {
     List<Request> submitted = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       openFrom("127.0.0.1");
-      session.request(1, new Request.Sync("/"), 0);
+      session.request(1, new Request.Sync("/"), 0, 0);
       answer(5);
       session.authenticated(List.of(new Id("ip", "127.0.0.1"), new Id("digest", "ann:hash")), true);
-      session.request(2, WRITE, 0);
+      session.request(2, WRITE, 0, 0);
       submitted.add(next().request());
     }
 
@@ -603,9 +603,9 @@ class ClientSessionTest {
   @Test
   void onlyTheFirstPathCountsAlsoAfterAChange() {
     open();
-    session.request(1, new Request.Exists("/svc/b/x", false), 0);
+    session.request(1, new Request.Exists("/svc/b/x", false), 0, 0);
     limit("/svc/a", new ClientQuota(10, -1, -1, -1));
-    session.request(2, new Request.Exists("/svc/a", false), 0);
+    session.request(2, new Request.Exists("/svc/a", false), 0, 0);
     assertThat(session.tenantKey()).isEqualTo("127.0.0.1");
 
     limit("/svc/b", new ClientQuota(10, -1, -1, -1));
@@ -615,9 +615,9 @@ class ClientSessionTest {
   @Test
   void ancestorOfANewTenantLetsTheNextPathDecide() {
     open();
-    session.request(1, new Request.Exists("/svc", false), 0);
+    session.request(1, new Request.Exists("/svc", false), 0, 0);
     limit("/svc/a", new ClientQuota(10, -1, -1, -1));
-    session.request(2, new Request.Exists("/svc/a/x", false), 0);
+    session.request(2, new Request.Exists("/svc/a/x", false), 0, 0);
 
     assertThat(session.tenantKey()).isEqualTo("/svc/a");
   }
@@ -631,7 +631,7 @@ class ClientSessionTest {
     }
     server.updateQuotas(ClientQuotas.of(Map.of("/a", new ClientQuota(-1, -1, 1, -1))));
 
-    all.forEach(each -> each.request(1, WRITE, 0));
+    all.forEach(each -> each.request(1, WRITE, 0, 0));
 
     assertThat(server.submitted)
         .extracting(Submission::request)
@@ -642,10 +642,10 @@ class ClientSessionTest {
   @Test
   void newQuotaReachesAClientThatAlwaysHasWritesInFlight() {
     open();
-    session.request(1, WRITE, 0);
+    session.request(1, WRITE, 0, 0);
     limit("default", new ClientQuota(10, -1, -1, -1));
     for (int xid = 2; xid < 200; xid++) {
-      session.request(xid, WRITE, 0);
+      session.request(xid, WRITE, 0, 0);
     }
     answer(5);
     assertThat(server.submitted).hasSizeBetween(10, 12);
@@ -658,11 +658,11 @@ class ClientSessionTest {
     openFrom("127.0.0.3");
     int pings = 0;
     for (; pings < 1000 && session.acceptsFrames(); pings++) {
-      session.request(-2, new Request.Ping(), 0);
+      session.request(-2, new Request.Ping(), 0, 0);
     }
     assertThat(pings).isLessThan(50);
 
-    calmSession.request(-2, new Request.Ping(), 0);
+    calmSession.request(-2, new Request.Ping(), 0, 0);
     assertThat(calm.news()).hasSize(1);
     assertThat(calmSession.acceptsFrames()).isTrue();
     nextTurn();
@@ -693,8 +693,8 @@ class ClientSessionTest {
     for (int zxid = 2; zxid < 100; zxid++) {
       execute(new Request.Create(OpCode.CREATE, "/e" + zxid, null, Acl.OPEN, 1, -1), zxid);
     }
-    session.request(1, new Request.GetEphemerals("/none"), 0);
-    session.request(2, new Request.GetEphemerals("/none"), 0);
+    session.request(1, new Request.GetEphemerals("/none"), 0, 0);
+    session.request(2, new Request.GetEphemerals("/none"), 0, 0);
     assertThat(link.news()).containsExactly("1@1");
 
     nextTurn();
@@ -716,8 +716,8 @@ class ClientSessionTest {
           }
           server.lastAppliedZxid = 1000;
         };
-    session.request(1, READ, 0);
-    session.request(-2, new Request.Ping(), 0);
+    session.request(1, READ, 0, 0);
+    session.request(-2, new Request.Ping(), 0, 0);
     assertThat(link.sent).hasSizeLessThan(100).endsWith("-2@1");
 
     while (server.hasReady()) {
@@ -729,11 +729,11 @@ class ClientSessionTest {
   @Test
   void tenantWhoseWritesCauseManyEventsHasFewInFlight() {
     open();
-    session.request(1, WRITE, 0);
+    session.request(1, WRITE, 0, 0);
     Answers.fired(server.submitted.element(), 20);
     answer(5);
     for (int xid = 2; xid < 100; xid++) {
-      session.request(xid, WRITE, 0);
+      session.request(xid, WRITE, 0, 0);
     }
     assertThat(server.submitted).hasSize(4);
 
@@ -788,9 +788,9 @@ class ClientSessionTest {
   @Test
   void aReleasedClientGetsItsAnswersFirst() {
     open();
-    session.request(1, WRITE, 0);
-    session.request(2, READ, 0);
-    session.request(3, WRITE, 0);
+    session.request(1, WRITE, 0, 0);
+    session.request(2, READ, 0, 0);
+    session.request(3, WRITE, 0, 0);
     session.release(Set.of(ClientTie.LOCAL_SESSION));
     nextTurn();
     assertThat(session.acceptsFrames()).isFalse();
@@ -804,9 +804,9 @@ class ClientSessionTest {
   @Test
   void aClientThatGetsATieWhileItIsReleasedStays() {
     open();
-    session.request(1, WRITE, 0);
+    session.request(1, WRITE, 0, 0);
     session.release(Set.of(ClientTie.LOCAL_SESSION));
-    session.request(2, new Request.GetData(KeeperFlag.PATH, false), 0);
+    session.request(2, new Request.GetData(KeeperFlag.PATH, false), 0, 0);
     answer(2);
     assertThat(link.closed).isFalse();
     assertThat(session.acceptsFrames()).isTrue();

@@ -58,7 +58,7 @@ class LongReplyTest {
     }
 
     Reader ask(int xid, Request request) {
-      session.request(xid, request, 0);
+      session.request(xid, request, 0, 0);
       settle();
       return this;
     }

@@ -49,7 +49,7 @@ public final class FaultySession extends ClientSession {
   }
 
   @Override
-  public void request(int xid, Request request, int bytes) {
+  public void request(int xid, Request request, int bytes, int frameBytes) {
     if (fault == Fault.FORGETS_WRITES && loop.serving() == Serving.NONE) {
       return;
     }
@@ -62,9 +62,9 @@ public final class FaultySession extends ClientSession {
       endReply(reply);
     } else if (fault == Fault.SYNCS_ALONE && request instanceof Request.Sync) {
       // The reply to getData begins with a buffer, which the client reads as the path.
-      super.request(xid, new Request.GetData("/", false), bytes);
+      super.request(xid, new Request.GetData("/", false), bytes, frameBytes);
     } else {
-      super.request(xid, request, bytes);
+      super.request(xid, request, bytes, frameBytes);
     }
   }
 
