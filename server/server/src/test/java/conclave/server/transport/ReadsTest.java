@@ -42,7 +42,7 @@ class ReadsTest {
     int answers = 0;
     for (int xid = 0; xid < QUESTIONS; xid++) {
       loop.beginTurn();
-      connection.session().request(xid, new Request.WhoAmI(), 0);
+      connection.session().request(xid, new Request.WhoAmI(), 0, 0);
       connection.flush();
       ByteBuf reply = channel.readOutbound();
       answers += reply.getInt(4) == xid && reply.getInt(16) == 0 ? 1 : 0;
