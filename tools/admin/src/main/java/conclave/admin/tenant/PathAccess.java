@@ -167,7 +167,7 @@ record PathAccess(
     if (!logins.isEmpty()) {
       warnOfDeletions(Paths.parent(path), parents);
     }
-    // The parent's ACL decides who may delete the path, and put another znode in its place.
+    // A client with DELETE on the parent can replace an empty path by a znode of its own.
     List<Acl> ofParents =
         protections.contains(Protected.ROOT)
             ? joined(administrators, Acl.READ_ONLY)
