@@ -48,6 +48,11 @@ final class HandshakeQueue {
     private boolean isHelloNext = true;
     private boolean isAtHello;
 
+    /** The connection has waited for so long before its event loop saw it. */
+    void accepted(long waitedMs) {
+      reportIfLate(waitedMs);
+    }
+
     /** The next step answers a ClientHello. */
     void expectHello() {
       isHelloNext = true;
@@ -101,10 +106,14 @@ final class HandshakeQueue {
       idleThreads++;
       return null;
     }
-    if (clockMs.getAsLong() - oldest.getValue().sinceMs() >= ExpiryPause.LATE_MS) {
-      onDelay.run();
-    }
+    reportIfLate(clockMs.getAsLong() - oldest.getValue().sinceMs());
     isNewestNext = !isNewestNext && waiting.size() > SHORT_QUEUE;
     return (isNewestNext ? waiting.pollLastEntry() : waiting.pollFirstEntry()).getValue().step();
+  }
+
+  private void reportIfLate(long waitedMs) {
+    if (waitedMs >= ExpiryPause.LATE_MS) {
+      onDelay.run();
+    }
   }
 }

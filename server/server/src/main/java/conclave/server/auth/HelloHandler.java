@@ -3,6 +3,7 @@ package conclave.server.auth;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
@@ -36,6 +37,17 @@ class HelloHandler extends SslHandler {
     this.tasks = tasks;
     // Netty's default for BoringSSL would keep a whole buffer for each byte of a slow peer.
     setCumulator(MERGE_CUMULATOR);
+  }
+
+  /** A server that is short of CPU has its backlog in the kernel, before any step is queued. */
+  @Override
+  public void handlerAdded(ChannelHandlerContext context) throws Exception {
+    if (tasks instanceof HandshakeQueue.Steps steps
+        && context.channel() instanceof EpollSocketChannel socket
+        && socket.isActive()) {
+      steps.accepted(socket.tcpInfo().lastDataRecv());
+    }
+    super.handlerAdded(context);
   }
 
   /** See {@link ClientTls#ignoreInput}. */

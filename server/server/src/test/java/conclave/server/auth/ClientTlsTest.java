@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import conclave.harness.Await;
 import conclave.harness.Certificates;
 import conclave.protocol.Id;
+import conclave.replica.ExpiryPause;
 import conclave.server.auth.CertificateVerdict.Admitted;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.ZooCfg;
@@ -19,6 +20,8 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -41,7 +44,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.crypto.Cipher;
 import javax.crypto.EncryptedPrivateKeyInfo;
 import javax.crypto.SecretKeyFactory;
@@ -53,6 +59,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -650,5 +657,47 @@ class ClientTlsTest {
     assertThat(CertificateNames.hasAddress(eve, loopback)).isFalse();
     assertThat(CertificateNames.hasAddress(withoutAlternatives, new byte[] {10, 0, 0, 1})).isTrue();
     assertThat(CertificateNames.hasHost(withoutAlternatives, "other")).isFalse();
+  }
+
+  @Test
+  @Tag("full")
+  void aWaitInTheKernelsBacklogIsADelayButASilentClientIsNot() throws Exception {
+    ClientTls tls = open(usual());
+    AtomicInteger delays = new AtomicInteger();
+    tls.onDelayedHandshakes(delays::incrementAndGet);
+    BlockingQueue<Integer> delaysAtAccept = new LinkedBlockingQueue<>();
+    EventLoopGroup epoll = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
+    try {
+      Channel listener =
+          new ServerBootstrap()
+              .group(epoll)
+              .channel(EpollServerSocketChannel.class)
+              .childHandler(
+                  new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel each) {
+                      each.pipeline().addLast(tls.newHandler(each.alloc(), each.remoteAddress()));
+                      delaysAtAccept.add(delays.get());
+                    }
+                  })
+              .bind(InetAddress.getLoopbackAddress(), 0)
+              .sync()
+              .channel();
+      int port = ((InetSocketAddress) listener.localAddress()).getPort();
+      try (Socket silent = new Socket(InetAddress.getLoopbackAddress(), port)) {
+        int before = delaysAtAccept.take();
+        epoll.submit(() -> listener.config().setAutoRead(false)).sync();
+        try (Socket waiting = new Socket(InetAddress.getLoopbackAddress(), port)) {
+          epoll.schedule(
+              () -> listener.config().setAutoRead(true),
+              ExpiryPause.LATE_MS + 50,
+              TimeUnit.MILLISECONDS);
+
+          assertThat(delaysAtAccept.take()).isEqualTo(before + 1);
+        }
+      }
+    } finally {
+      epoll.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
+    }
   }
 }
