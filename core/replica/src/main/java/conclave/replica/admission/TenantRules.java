@@ -103,13 +103,16 @@ public final class TenantRules {
     if (AclRules.isSuper(ids)) {
       return SUPER;
     }
+    String address = ids.isEmpty() ? "" : ids.getFirst().id();
+    if (quotas.byName().isEmpty() && quotas.tenants().isEmpty()) {
+      return address;
+    }
     Stream<String> logins =
         ids.stream()
             .filter(id -> !id.scheme().equals(IP))
             .sorted(Comparator.comparing(Id::id))
             .map(id -> id.scheme() + ":" + id.id());
-    return first(logins, networksOf(ids), Stream.ofNullable(place))
-        .orElse(ids.isEmpty() ? "" : ids.getFirst().id());
+    return first(logins, networksOf(ids), Stream.ofNullable(place)).orElse(address);
   }
 
   /**

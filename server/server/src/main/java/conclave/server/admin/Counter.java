@@ -56,7 +56,7 @@ public enum Counter implements ServerMetric {
   STALE_SESSIONS_EXPIRED(Topic.SESSIONS, "expired sessions"),
   SYNC_PROCESSOR_REQUEST_QUEUED(Topic.LOG, "logged transactions"),
   THROTTLED_OPS(Topic.REQUESTS, "requests refused under load, because they waited too long"),
-  TLS_HANDSHAKE_EXCEEDED(Topic.SESSIONS, "TLS handshakes over the limit"),
+  TLS_HANDSHAKE_EXCEEDED(Topic.SESSIONS, "TLS handshakes over the limit, or shed in an overload"),
   UNRECOVERABLE_ERROR_COUNT,
   UNSUCCESSFUL_HANDSHAKE(Topic.SESSIONS, "failed TLS handshakes"),
   SLOW_REQUESTS(Topic.REQUESTS, "requests and calls that took slowRequestMs or longer"),

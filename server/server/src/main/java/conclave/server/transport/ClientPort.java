@@ -145,6 +145,13 @@ public final class ClientPort implements AutoCloseable {
       InetSocketAddress address, @Nullable ClientTls tls, boolean plainToo)
       throws java.io.IOException {
     Channel listener = IoLoops.bind(bootstrap(tls, plainToo), address);
+    if (tls != null && !plainToo) {
+      IoLoop loop = parts.loops().of(listener);
+      listener
+          .pipeline()
+          .addFirst(
+              new BacklogShedder(() -> loop.recorder().count(Counter.TLS_HANDSHAKE_EXCEEDED)));
+    }
     listeners.add(listener);
     return (InetSocketAddress) listener.localAddress();
   }
