@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  * <pre>{@code
  * try (TestEnsemble ensemble = TestEnsemble.start(3)) {
  *   ZooKeeper client = new ZooKeeper(ensemble.connectString(), 10_000, null);
- *   ensemble.stopMember(ensemble.leader());
+ *   ensemble.stopLeader();
  *   ...
  * }
  * }</pre>
@@ -301,6 +301,31 @@ public final class TestEnsemble implements AutoCloseable {
     ConclaveServer server = server(id);
     running.remove(id);
     server.close();
+  }
+
+  /** Waits for a leader, stops it, and returns its id for {@link #startMember}. */
+  public long stopLeader() {
+    long id = leader();
+    stopMember(id);
+    return id;
+  }
+
+  /**
+   * Expires a session, as its timeout would. Returns when its ephemeral znodes are deleted; the
+   * client notices the expiry a moment later.
+   *
+   * @param sessionId as the client reports it
+   * @throws IllegalArgumentException if there is no such session, or it is a local one
+   */
+  public void expireSession(long sessionId) {
+    TestServer.requireSession(server(leader()), sessionId);
+    await(
+        "the session has expired",
+        () -> {
+          // Repeated, because the leader may change.
+          running.values().forEach(server -> server.expireSession(sessionId));
+          return running.values().stream().noneMatch(server -> server.hasSession(sessionId));
+        });
   }
 
   /** Restarts a stopped member on its data and ports, without waiting until it serves clients. */

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 public final class TestServer implements AutoCloseable {
   private static final int MOST_ATTEMPTS = 50;
   private static final long PAUSE_NANOS = 100_000_000;
+  private static final int MOST_POLLS = 12_000;
+  private static final long POLL_NANOS = 5_000_000;
 
   private final Path home;
   private final List<String> settings;
@@ -118,6 +120,30 @@ public final class TestServer implements AutoCloseable {
   /** The data directory. */
   public Path dataDir() {
     return home.resolve("data");
+  }
+
+  /**
+   * Expires a session, as its timeout would. Returns when its ephemeral znodes are deleted; the
+   * client notices the expiry a moment later.
+   *
+   * @param sessionId as the client reports it
+   * @throws IllegalArgumentException if there is no such session, or it is a local one
+   */
+  public void expireSession(long sessionId) {
+    requireSession(server(), sessionId);
+    server().expireSession(sessionId);
+    for (int attempt = 1; server().hasSession(sessionId); attempt++) {
+      if (attempt == MOST_POLLS) {
+        throw new AssertionError("the session hasn't expired within a minute");
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+  }
+
+  static void requireSession(ConclaveServer server, long sessionId) {
+    if (!server.hasSession(sessionId)) {
+      throw new IllegalArgumentException("no global session 0x" + Long.toHexString(sessionId));
+    }
   }
 
   /** Stops the server; its data remains. */

@@ -451,6 +451,16 @@ public final class ConclaveServer implements AutoCloseable {
     return tree.look(state -> state.data(path));
   }
 
+  /** Whether this server has a global session with that id. */
+  public boolean hasSession(long id) {
+    return tree.look(state -> state.sessionTimeoutMs(id) != null);
+  }
+
+  /** For the testkit; see {@link Replica#expireSession}. Doesn't wait. */
+  public void expireSession(long id) {
+    replica.submitNow(each -> each.expireSession(id));
+  }
+
   /** The client port without TLS; -1 if there is none. */
   public int clientPort() {
     return status.clientPort();

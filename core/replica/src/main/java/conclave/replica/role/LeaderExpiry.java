@@ -65,6 +65,10 @@ final class LeaderExpiry {
     }
   }
 
+  void expireSession(long id) {
+    sessions.expire(id);
+  }
+
   long nextWakeMs() {
     return contact.isPresent()
         ? Math.min(sessions.nextWakeMs(), keys.nextWakeMs())

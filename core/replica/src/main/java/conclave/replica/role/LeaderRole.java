@@ -296,6 +296,13 @@ final class LeaderRole extends ServingRole {
 
   // --- order
 
+  @Override
+  void expireSession(long id) {
+    if (expiry != null && !handOver.isActive()) {
+      expiry.expireSession(id);
+    }
+  }
+
   private void orderOwn(Caller caller, Request request) {
     propose(request, caller, null, SessionTable.NONE);
   }

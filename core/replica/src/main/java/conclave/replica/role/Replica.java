@@ -171,6 +171,13 @@ public final class Replica implements PeerListener {
     context.expiryPause.report(context.nowMs());
   }
 
+  /** For tests: ends a global session early. Only a leader or a standalone server does. */
+  public void expireSession(long id) {
+    if (context.sessions.isAlive(id) && !context.sessions.isLocal(id)) {
+      roles.current().expireSession(id);
+    }
+  }
+
   /** A connection has ended. Its session continues until it expires. */
   public void detach(Client client, long sessionId) {
     context.sessions.replies.cancel(sessionId, client);

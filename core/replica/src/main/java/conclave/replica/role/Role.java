@@ -83,6 +83,9 @@ abstract class Role {
 
   abstract void durable(long zxid);
 
+  /** Ends a global session, if this role orders the transactions. */
+  void expireSession(long id) {}
+
   /**
    * {@link ReplicaContext#truncate} or {@link ReplicaContext#install} is complete.
    *

@@ -206,4 +206,9 @@ final class StandaloneRole extends Role {
     context.commits.run();
     context.host.flushClients();
   }
+
+  @Override
+  void expireSession(long id) {
+    expiry.expire(id);
+  }
 }

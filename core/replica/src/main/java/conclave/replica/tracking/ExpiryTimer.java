@@ -51,10 +51,7 @@ public final class ExpiryTimer {
     long nowMs = replica.nowMs();
     if (nowMs >= nextExpiryMs && !pace.isWaiting()) {
       LongPredicate isLast = id -> pace.add(1 + replica.state().ephemeralCount(id));
-      for (long id : sessions.timeouts.expire(reports, isLast)) {
-        replica.host.sessionExpired(id);
-        requests.accept(new Caller(id, 0, List.of()), new Request.CloseSession());
-      }
+      sessions.timeouts.expire(reports, isLast).forEach(this::expire);
       pace.ordered(lastOrderedZxid.getAsLong());
       int pauseMs = sessions.timeouts.hasExpired() ? 1 : replica.config.tickTimeMs() / 2;
       nextExpiryMs = nowMs + Math.max(1, pauseMs);
@@ -72,5 +69,11 @@ public final class ExpiryTimer {
       }
       pace.ordered(lastOrderedZxid.getAsLong());
     }
+  }
+
+  /** Ends a global session. */
+  public void expire(long id) {
+    replica.host.sessionExpired(id);
+    requests.accept(new Caller(id, 0, List.of()), new Request.CloseSession());
   }
 }
