@@ -4,11 +4,16 @@ import static com.google.protobuf.ByteString.copyFromUtf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import conclave.etcd.host.EtcdOptions;
 import conclave.etcd.wire.AlarmRequest;
+import conclave.etcd.wire.AuthRoleAddRequest;
+import conclave.etcd.wire.AuthRoleAddResponse;
+import conclave.etcd.wire.AuthRoleGetRequest;
+import conclave.etcd.wire.AuthRoleGetResponse;
 import conclave.etcd.wire.AuthRoleGrantPermissionRequest;
 import conclave.etcd.wire.Compare;
 import conclave.etcd.wire.MemberListRequest;
@@ -185,6 +190,13 @@ class RequestFieldsTest {
     assertInvalid("Auth/RoleGrantPermission", grant, "permission not given");
     grant.setPerm(Permission.newBuilder().setKey(range.getKey()).setPermTypeValue(UNKNOWN));
     assertInvalid("Auth/RoleGrantPermission", grant, "invalid permission type");
+    for (String[] ends : new String[][] {{"shard9", "shard12"}, {"a", "a"}, {"", ""}, {"", "\0"}}) {
+      grant.setPerm(
+          Permission.newBuilder()
+              .setKey(ByteString.copyFromUtf8(ends[0]))
+              .setRangeEnd(ByteString.copyFromUtf8(ends[1])));
+      assertInvalid("Auth/RoleGrantPermission", grant, "invalid auth management");
+    }
     try (var watch = client.open("Watch/Watch", WatchResponse.getDefaultInstance())) {
       watch.send(
           WatchRequest.newBuilder()
@@ -193,6 +205,25 @@ class RequestFieldsTest {
               .build());
       assertThat(watch.next().getCancelReason()).contains("invalid watch filter");
     }
+  }
+
+  @Test
+  void theRoleRootReportsAllKeys() throws Exception {
+    client.call(
+        "Auth/RoleAdd",
+        AuthRoleAddRequest.newBuilder().setName("root").build(),
+        AuthRoleAddResponse.getDefaultInstance());
+    AuthRoleGetResponse root =
+        client.call(
+            "Auth/RoleGet",
+            AuthRoleGetRequest.newBuilder().setRole("root").build(),
+            AuthRoleGetResponse.getDefaultInstance());
+    assertThat(root.getPermList())
+        .containsExactly(
+            Permission.newBuilder()
+                .setPermType(Permission.Type.READWRITE)
+                .setRangeEnd(ByteString.copyFrom(new byte[1]))
+                .build());
   }
 
   @Test

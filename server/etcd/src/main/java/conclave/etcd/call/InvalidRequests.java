@@ -9,6 +9,7 @@ import conclave.etcd.wire.Permission;
 import conclave.etcd.wire.RangeRequest;
 import conclave.etcd.wire.RequestOp;
 import conclave.etcd.wire.TxnRequest;
+import conclave.keyspace.KeyRange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,11 +41,21 @@ final class InvalidRequests {
       if (!grant.hasPerm()) {
         return "permission not given";
       }
+      if (!hasKeys(grant.getPerm())) {
+        return "invalid auth management";
+      }
       return grant.getPerm().getPermType() == Permission.Type.UNRECOGNIZED
           ? "invalid permission type"
           : null;
     }
     return null;
+  }
+
+  /** Keys compare as bytes, so the range from {@code shard9} to {@code shard12} is empty. */
+  private static boolean hasKeys(Permission permission) {
+    byte[] key = permission.getKey().toByteArray();
+    return key.length > 0
+        && new KeyRange(key, permission.getRangeEnd().toByteArray()).contains(key);
   }
 
   private static @Nullable String checkTxn(TxnRequest txn) {
