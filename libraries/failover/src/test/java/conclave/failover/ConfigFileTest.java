@@ -216,6 +216,20 @@ class ConfigFileTest {
   }
 
   @Test
+  void aNoBreakSpaceInAValueDoesNotHideThatOnlyTheNodeIsMissing() {
+    String text = GOOD.replace("node: a\n", "").replace("promote", "echo 'a\u00a0b'");
+    assertThatThrownBy(() -> load(text, null))
+        .isInstanceOfSatisfying(ConfigException.class, e -> assertThat(e.isNodeMissing()).isTrue());
+  }
+
+  @Test
+  void onlyAnEmptyDocumentMayFollow() throws Exception {
+    assertThat(load("---\n" + GOOD + "---\n", null).parent()).isEqualTo("/failover/redis");
+    assertThatThrownBy(() -> load(GOOD + "---\nnode: b\n", null))
+        .hasMessageContaining("line 22: a second document");
+  }
+
+  @Test
   void checkFindsCommandsThatAnEditorHasSpoilt() throws Exception {
     Path script = Files.writeString(directory.resolve("fence"), "\ufeff#!/bin/bash\n");
     assertThat(script.toFile().setExecutable(true)).isTrue();

@@ -85,11 +85,19 @@ public final class YamlMap {
     String cause = invisible == null ? "" : " Possible cause: " + invisible + ".";
     LoadSettings settings = LoadSettings.builder().build();
     try {
-      Node root =
-          new Composer(settings, new ParserImpl(settings, new StreamReader(settings, text)))
-              .getSingleNode()
-              .orElseThrow(() -> new InvalidException(file + " is empty.", null));
-      return reader.read(new YamlMap(file, "", root));
+      List<Node> documents = new ArrayList<>();
+      new Composer(settings, new ParserImpl(settings, new StreamReader(settings, text)))
+          .forEachRemaining(documents::add);
+      // Templates often leave a last "---".
+      documents.removeIf(each -> each instanceof ScalarNode only && only.getValue().isEmpty());
+      if (documents.isEmpty()) {
+        throw new InvalidException(file + " is empty.", null);
+      }
+      YamlMap top = new YamlMap(file, "", documents.getFirst());
+      if (documents.size() > 1) {
+        throw top.wrong(documents.get(1), "a second document begins; expected a single document");
+      }
+      return reader.read(top);
     } catch (MarkedYamlEngineException e) {
       String line = e.getProblemMark().map(mark -> ", line " + (mark.getLine() + 1)).orElse("");
       // Such a problem continues the sentence of its context.

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,10 @@ final class YamlFile {
     try {
       LoadSettings settings =
           LoadSettings.builder().setSchema(new CoreSchema()).setAllowDuplicateKeys(true).build();
-      return new Load(settings).loadFromString(TextFiles.decode(Files.readAllBytes(Path.of(file))));
+      String text = TextFiles.decode(Files.readAllBytes(Path.of(file)));
+      // etcd reads only the first document.
+      Iterator<Object> documents = new Load(settings).loadAllFromString(text).iterator();
+      return documents.hasNext() ? documents.next() : null;
     } catch (NoSuchFileException e) {
       problem = " doesn't exist";
     } catch (CharacterCodingException e) {

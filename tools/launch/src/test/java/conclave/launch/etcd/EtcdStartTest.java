@@ -214,6 +214,17 @@ class EtcdStartTest {
   }
 
   @Test
+  void onlyTheFirstDocumentOfAFileCounts() throws Exception {
+    for (String rest : List.of("", "name: second\n")) {
+      Path file =
+          Files.writeString(
+              dir.resolve("etcd.yaml"),
+              "data-dir: " + dir.resolve("data") + "\nname: first\n---\n" + rest);
+      assertThat(config("--config-file " + file).lines()).contains("etcdName=first");
+    }
+  }
+
+  @Test
   void aWholeNumberInAFileMayHaveAnExponent() throws Exception {
     Path file = dir.resolve("etcd.yaml");
     String start = "data-dir: " + dir.resolve("data") + "\nname: 1.0\nquota-backend-bytes: ";
