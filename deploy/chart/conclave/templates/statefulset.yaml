@@ -137,6 +137,10 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 3
           resources: {{- toYaml .Values.resources | nindent 12 }}
+          {{- if semverCompare ">=1.27.0-0" .Capabilities.KubeVersion.Version }}
+          # The heap is sized at the start.
+          resizePolicy: [{resourceName: memory, restartPolicy: RestartContainer}]
+          {{- end }}
         {{- with .Values.sidecars }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

@@ -96,6 +96,13 @@ class ChartTest {
   }
 
   @Test
+  void aResizedServerRestartsWhereKubernetesKnowsThat() throws Exception {
+    assertThat(RenderedChart.with("--kube-version 1.33.0").yaml())
+        .contains("{resourceName: memory, restartPolicy: RestartContainer}");
+    assertThat(RenderedChart.with("--kube-version 1.26.0").yaml()).doesNotContain("resizePolicy");
+  }
+
+  @Test
   void theUserChoosesWhichPodsReachTheClientPorts() throws Exception {
     for (String flags : List.of("", SECURE)) {
       Command.Result unchosen = helm("template conclave " + CHART + " " + flags);
