@@ -14,7 +14,7 @@ public final class AclText {
 
   public static List<Acl> parse(String text) throws CommandFailure {
     List<Acl> acl = new ArrayList<>();
-    for (String entry : text.split(",", -1)) {
+    for (String entry : text.split(",")) {
       acl.add(parseEntry(entry.strip()));
     }
     return acl;

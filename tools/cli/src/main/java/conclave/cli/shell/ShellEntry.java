@@ -3,6 +3,7 @@ package conclave.cli.shell;
 import conclave.admin.connection.Target;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.DurationOption;
+import conclave.cli.common.Errors;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.StandardOutput;
 import conclave.cli.common.TargetOptions;
@@ -103,6 +104,10 @@ public final class ShellEntry implements Callable<Integer> {
       description = "Properties of ZooKeeper's client, such as zookeeper.ssl.trustStore.location.")
   @Nullable Path clientConfiguration;
 
+  /** For zkCli.sh: the last command decides the exit code, and most failures have the code 1. */
+  @Option(names = "--zkcli-exit-code", hidden = true)
+  boolean exitsLikeZkCli;
+
   @Mixin TargetOptions connection = new TargetOptions();
 
   @Option(names = "--debug", description = "Print stack traces of errors.")
@@ -118,7 +123,19 @@ public final class ShellEntry implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws CommandFailure, IOException {
+  public Integer call() throws IOException {
+    int code;
+    try {
+      code = run();
+    } catch (CommandFailure e) {
+      code = Errors.failure(e);
+    }
+    return exitsLikeZkCli && (code == ExitCode.USAGE || code == ExitCode.NO_CONNECTION)
+        ? ExitCode.REFUSED
+        : code;
+  }
+
+  private int run() throws CommandFailure, IOException {
     Commands commands = Commands.all(version, System::getenv);
     String servers = serversInWords(commands);
     int timeoutMs = Timeouts.positiveMs("-timeout", timeout);
@@ -179,13 +196,12 @@ public final class ShellEntry implements Callable<Integer> {
     if (!words.isEmpty()) {
       return shell.execute(words);
     }
-    int failed = ExitCode.DONE;
+    int result = ExitCode.DONE;
     if (!lines.isEmpty()) {
       for (String line : lines) {
-        int code = shell.execute(line);
-        failed = code == ExitCode.DONE ? failed : code;
+        result = combine(result, shell.execute(line), line, shell);
       }
-      return failed;
+      return result;
     }
     // Each line is decoded by itself, so that the others still run.
     BufferedReader in =
@@ -201,8 +217,14 @@ public final class ShellEntry implements Callable<Integer> {
           Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))
               ? shell.execute(line)
               : shell.refuseUndecoded(line, "Line " + number);
-      failed = code == ExitCode.DONE ? failed : code;
+      result = combine(result, code, line, shell);
     }
-    return failed;
+    return result;
+  }
+
+  /** Returns a script's exit code after a further line. In zkCli, quit keeps the last one. */
+  private int combine(int before, int code, String line, Shell shell) {
+    boolean counts = exitsLikeZkCli && Shell.isCommand(line) && !shell.isOver();
+    return counts || code != ExitCode.DONE ? code : before;
   }
 }

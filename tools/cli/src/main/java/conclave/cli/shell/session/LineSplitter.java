@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Splits a line into words as zkCli does. Words are separated by blanks. A word that begins with a
- * single or double quote ends at the next quote of the same kind. There are no escapes, and a quote
- * within a word is an ordinary character, so JSON can be typed unchanged.
+ * Splits a line into words as zkCli does. Words are separated by ASCII's blanks. A word that begins
+ * with a single or double quote ends at the next quote of the same kind. There are no escapes, and
+ * a quote within a word is an ordinary character, so JSON can be typed unchanged.
  */
 public final class LineSplitter {
   private LineSplitter() {}
@@ -29,7 +29,7 @@ public final class LineSplitter {
         end++;
       } else {
         end = at;
-        while (end < line.length() && !Character.isWhitespace(line.charAt(end))) {
+        while (end < line.length() && !isBlank(line.charAt(end))) {
           end++;
         }
         words.add(line.substring(at, end));
@@ -41,9 +41,13 @@ public final class LineSplitter {
 
   private static int skipBlanks(String line, int from) {
     int at = from;
-    while (at < line.length() && Character.isWhitespace(line.charAt(at))) {
+    while (at < line.length() && isBlank(line.charAt(at))) {
       at++;
     }
     return at;
+  }
+
+  private static boolean isBlank(char c) {
+    return c == ' ' || (c >= '\t' && c <= '\r');
   }
 }

@@ -82,17 +82,23 @@ public final class Shell implements AutoCloseable {
    * @return its exit code
    */
   public int execute(String line) {
-    String text = line.strip();
-    if (text.isEmpty() || text.startsWith("#")) {
+    if (!isCommand(line)) {
       return ExitCode.DONE;
     }
+    // Unlike strip(), this keeps spaces outside ASCII, which are data.
+    String text = line.trim();
     history.add(text);
     return run(text);
   }
 
+  /** Whether a line is neither blank nor a comment. */
+  public static boolean isCommand(String line) {
+    return !line.trim().isBlank() && !line.strip().startsWith("#");
+  }
+
   /** Fails for a line whose bytes aren't UTF-8, unless it is a comment. */
   public int refuseUndecoded(String line, String place) {
-    if (line.strip().startsWith("#")) {
+    if (!isCommand(line)) {
       return ExitCode.DONE;
     }
     fail(
@@ -144,7 +150,9 @@ public final class Shell implements AutoCloseable {
       throw unknown(words.get(0));
     }
     current = command.getCommandSpec();
-    String[] arguments = words.subList(1, words.size()).toArray(String[]::new);
+    String[] arguments =
+        OldForms.rewrite(current.name(), words.subList(1, words.size()), console::tell)
+            .toArray(String[]::new);
     if (arguments.length == 1 && arguments[0].equals("--help")) {
       CommandHelp.explain(current, this);
       return;
