@@ -1,6 +1,15 @@
 #!/usr/bin/env bash
 # Common functions of the scripts with ZooKeeper's names, which set `home` and then source this file. Finds the
-# configuration file like ZooKeeper's scripts, and sets `config`.
+# configuration file like ZooKeeper's scripts, and sets `config`. Takes "--config CONF-DIR" from the arguments.
+
+if [ "${1:-}" = --config ] && [ $# -ge 2 ]; then
+  if [ ! -d "$2" ]; then
+    echo "--config $2 is not a directory." >&2
+    exit 1
+  fi
+  ZOOCFGDIR=$2
+  shift 2
+fi
 
 if [ -z "${ZOOCFGDIR:-}" ]; then
   ZOOCFGDIR=${home:?}/conf
@@ -21,7 +30,8 @@ read_environment() {
 read_environment
 
 # A name without a slash is a file in ZOOCFGDIR.
-config=${config_name:-${ZOOCFG:-zoo.cfg}}
+config=${ZOOCFG:-zoo.cfg}
+[ "${takes_config_file:-}" != yes ] || config=${2:-$config}
 case $config in
   */*) ;;
   *) config=$ZOOCFGDIR/$config ;;

@@ -1,6 +1,8 @@
 #!/usr/bin/env bash
 # Starts, stops and checks a Conclave server. Uses the arguments, variables, files and exit codes of ZooKeeper's
 # zkServer.sh, so that existing unit files, health checks and container images continue to work.
+# Called as "sh SCRIPT", bash would follow POSIX, which lacks some of its syntax.
+set +o posix
 set -uo pipefail
 
 script=${BASH_SOURCE[0]}
@@ -20,22 +22,16 @@ usage() {
 }
 
 case ${1:-} in
-  --config)
-    [ $# -ge 2 ] || usage
-    if [ ! -d "$2" ]; then
-      echo "--config $2 is not a directory." >&2
-      exit 1
-    fi
-    export ZOOCFGDIR=$2
-    shift 2
-    ;;
   -h | --help | help) usage 0 ;;
 esac
-action=${1:-}
 
-config_name=${2:-}
+takes_config_file=yes
 # shellcheck source=bin/zkEnv.sh
 . "$bin/zkEnv.sh"
+action=${1:-}
+
+# Scripts search the command lines of processes for ZooKeeper's main class.
+export SERVER_JVMFLAGS="-Dzkserver.main=org.apache.zookeeper.server.quorum.QuorumPeerMain ${SERVER_JVMFLAGS:-}"
 
 find_pid_file() {
   if [ -z "${ZOOPIDFILE:-}" ]; then
@@ -93,7 +89,9 @@ is_our_server() {
     fi
     # The script bin/conclave before it has started the JVM, the JVM, and ZooKeeper before a migration.
     case "${previous##*/} $word" in
-      'conclave server' | 'conclave.cli.Main server' | *.QuorumPeerMain | *.ZooKeeperServerMain) is_server=yes ;;
+      'conclave server' | 'conclave.cli.Main server') is_server=yes ;;
+      *' -D'*) ;;
+      *.QuorumPeerMain | *.ZooKeeperServerMain) is_server=yes ;;
     esac
     previous=$word
   done
@@ -153,7 +151,7 @@ start() {
     exit 1
   fi
   refuse_to_start_a_service_as_root
-  local logs=${ZOO_LOG_DIR:-} out pid_directory
+  local logs=${ZOO_LOG_DIR:-} out pid_directory earlier_bytes
   pid_directory=$(dirname "$ZOOPIDFILE")
   if [ -z "$logs" ]; then
     logs=$home/logs
@@ -167,9 +165,12 @@ start() {
   fi
   out=$logs/zookeeper-$(id -un)-server-$(uname -n).out
   printf 'Starting zookeeper ... '
-  # Otherwise, the output of an earlier run would look like a successful start.
-  (umask o= && : >"$out")
-  ZOOPIDFILE=$ZOOPIDFILE nohup "$bin/conclave" server "$config" >"$out" 2>&1 </dev/null &
+  # The server would copy a file beyond its limit; see OutputFile.java.
+  [ -z "$(find "$out" -type f -size +131072k 2>/dev/null)" ] || mv -f "$out" "$out.old"
+  (umask o= && : >>"$out")
+  # The output of an earlier run must not look like a successful start.
+  earlier_bytes=$(wc -c <"$out")
+  ZOOPIDFILE=$ZOOPIDFILE ZOO_LOG_DIR=$logs CONCLAVE_OUTPUT=$out nohup "$bin/conclave" server "$config" >>"$out" 2>&1 </dev/null &
   pid=$!
   if ! (umask o= && echo "$pid" >"$ZOOPIDFILE"); then
     kill "$pid"
@@ -180,7 +181,7 @@ start() {
   # ones.
   local tenths=0
   while is_running "$pid"; do
-    if [ "$tenths" -ge 300 ] || grep -Eq '(^|\\n)  stop  ' "$out" 2>/dev/null; then
+    if [ "$tenths" -ge 300 ] || grep -Eq '(^|\\n)  stop  ' < <(tail -c "+$((earlier_bytes + 1))" "$out" 2>/dev/null); then
       echo STARTED
       return
     fi
@@ -189,7 +190,7 @@ start() {
   done
   echo "FAILED TO START"
   rm -f "$ZOOPIDFILE"
-  tail -n 5 "$out" >&2
+  tail -c "+$((earlier_bytes + 1))" "$out" | tail -n 5 >&2
   echo "The server's whole output is in $out." >&2
   exit 1
 }

@@ -26,8 +26,14 @@ each_cgroup() {
 
 # Lowers `limit_mb` to the memory limit of the cgroup in the directory $1.
 lower_memory_limit() {
-  local bytes
+  local bytes='' name value
   { read -r bytes <"$1/memory.max" || read -r bytes <"$1/memory.limit_in_bytes"; } 2>/dev/null || return 0
+  # In version 1, this line includes the limits of parents that a container doesn't see.
+  if [ -r "$1/memory.stat" ]; then
+    while read -r name value; do
+      [ "$name" != hierarchical_memory_limit ] || bytes=$value
+    done <"$1/memory.stat"
+  fi
   if [[ $bytes =~ ^[0-9]{1,18}$ ]] && ((bytes >> 20 < limit_mb)); then
     limit_mb=$((bytes >> 20))
   fi

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Sources zookeeper-env.sh and java.env, as ZooKeeper's scripts do: from ZOOCFGDIR, or else from the directory of the
 # server's configuration file `config`. They may set any variable, including those of the script that sources this file.
+# Sets `conclave_log_config` to ZooKeeper's configuration of the log in that directory, if a server is started.
 
 # Whether $1 belongs to this user or to root. Without ZOOCFGDIR, it may also belong to the owner of the configuration
 # file, unless root runs this script. In a directory such as /tmp, any user can put a script beside a configuration
@@ -43,9 +44,29 @@ if [ -n "${ZOOCFGDIR:-}" ] && [ -z "${CONCLAVE_ENVIRONMENT+read}" ]; then
   done
 fi
 
+# Logback's file can write any other, so it needs the same trust.
+conclave_log_config=
+if [[ -f ${config:-} || ${conclave_arguments[0]:-} == container ]] && [ -n "${ZOOCFGDIR:-}" ]; then
+  for file in "$ZOOCFGDIR"/{logback.xml,log4j.properties}; do
+    [ ! -f "$file" ] || conclave_log_config=${conclave_log_config:-$file}
+  done
+  if [ -n "$conclave_log_config" ] && ! is_trusted "$conclave_log_config"; then
+    echo "Ignoring $conclave_log_config: it belongs to another user, who could use it to write files as $(id -un)." >&2
+    conclave_log_config=
+  fi
+fi
+
 # If zkServer.sh has already sourced the files, CONCLAVE_ENVIRONMENT contains the previous value of JAVA_HOME.
 java_home_before=${CONCLAVE_ENVIRONMENT-${JAVA_HOME:-}}
+# The files may use these variables of ZooKeeper's zkEnv.sh.
+# shellcheck disable=SC2034
+ZOOKEEPER_PREFIX=${conclave_home:-$home} ZOOBINDIR=${conclave_home:-$home}/bin
 for file in ${environment_files[@]+"${environment_files[@]}"}; do
+  # As there, zookeeper-env.sh may choose the name in ZOOCFG, and java.env gets the path.
+  if [[ $file == */java.env ]]; then
+    ZOOCFG=${config:-${ZOOCFG:-zoo.cfg}}
+    [[ $ZOOCFG == */* ]] || ZOOCFG=$ZOOCFGDIR/$ZOOCFG
+  fi
   # The files expect a shell without these options. Their output must not mix with that of the command.
   set +euo pipefail
   IFS= read -r -d '' conclave_text <"$file"

@@ -83,7 +83,7 @@ by_default() {
 # mounted with noexec. The unpacked ones need glibc.
 add_native_flags() {
   local native=$dist/lib/native
-  [[ $OSTYPE == linux-gnu* && -d $native ]] || return 0
+  [[ $OSTYPE == linux* && $OSTYPE != *musl* && -d $native ]] || return 0
   # The JVM appends this to its own directories, whereas java.library.path would replace the system's.
   defaults+=("-Dsun.boot.library.path=$native/META-INF/native")
   by_default "-Dorg.xerial.snappy.lib.path=$native/org/xerial/snappy/native/Linux/$HOSTTYPE"
@@ -173,9 +173,11 @@ add_server_flags() {
   jmx_flags
   flags+=(${heap[@]+"${heap[@]}"} ${jmx[@]+"${jmx[@]}"})
   # Logback configurations for ZooKeeper use these properties.
-  if [ -n "${ZOO_LOG_DIR:-}" ]; then
-    flags+=("-Dzookeeper.log.dir=$ZOO_LOG_DIR" "-Dzookeeper.log.file=zookeeper-${USER:-}-server-${HOSTNAME:-}.log")
+  if [ -n "${ZOO_LOG_DIR:-}$conclave_log_config" ]; then
+    flags+=("-Dzookeeper.log.dir=${ZOO_LOG_DIR:-$home/logs}"
+      "-Dzookeeper.log.file=${ZOO_LOG_FILE:-zookeeper-${USER:-}-server-${HOSTNAME:-}.log}")
   fi
+  [[ -z $conclave_log_config || -n $only_checks ]] || flags+=("-Dconclave.log.configuration=$conclave_log_config")
   [ -z "${ZOO_DATADIR_AUTOCREATE_DISABLE:-}" ] || flags+=(-Dzookeeper.datadir.autocreate=false)
   [ -z "$only_checks" ] || keep_settings_only
 }

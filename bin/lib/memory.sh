@@ -47,7 +47,14 @@ fit_memory_limit() {
   defaults+=("-Dconclave.memory.limitMiB=$limit_mb")
   # glibc keeps freed memory in up to eight arenas for each core of the host.
   export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-2}
-  if [ -n "${ZK_SERVER_HEAP:-}" ] || [[ $asked =~ -Xmx|:MaxHeapSize|(Max|Min)RAM(Percentage|Fraction) ]]; then
+  if [ -n "${ZK_SERVER_HEAP:-}" ] || [[ $asked =~ -Xmx|:MaxHeapSize ]]; then
+    return 0
+  elif [[ $asked =~ (Max|Min)RAM(Percentage|Fraction) ]]; then
+    # Newer JVMs ignore -XX:MaxRAM, and would take their share of the whole machine.
+    if ((java_major > 25)) && [[ $asked == *MaxRAM=* ]]; then
+      read_max_heap
+      defaults+=("-Xmx${heap_mb}m")
+    fi
     return 0
   fi
   usable_mb=$((limit_mb - 80 - limit_mb / 16))
@@ -118,6 +125,9 @@ choose_collector() {
     by_default -XX:GCTimeRatio=4
     # Without collections, an idle server would keep the heap of its highest load.
     by_default -XX:G1PeriodicGCInterval=120000
+    # These are the defaults of Java 25. With those of Java 27, such a collection wouldn't shrink the heap.
+    by_default -XX:MinHeapFreeRatio=40 'HeapFreeRatio|-Xm(in|ax)f'
+    by_default -XX:MaxHeapFreeRatio=70 'HeapFreeRatio|-Xm(in|ax)f'
   else
     if ((heap_mb >= 512 && region_mb > 8)) && ! [[ $asked =~ $collectors ]]; then
       echo "Using the parallel collector, whose pauses grow with the data: with G1, values of $request_bytes bytes" \

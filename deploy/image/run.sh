@@ -9,7 +9,8 @@ export SERVER_JVMFLAGS="${KAFKA_HEAP_OPTS:-} ${KAFKA_JVM_PERFORMANCE_OPTS:-} ${K
 export ZK_SERVER_HEAP=${ZK_SERVER_HEAP:-${ZOO_HEAP_SIZE:-}}
 export CONCLAVE_LOG_LEVEL=${CONCLAVE_LOG_LEVEL:-${ZOO_LOG_LEVEL:-${ZOOKEEPER_LOG4J_ROOT_LOGLEVEL:-}}}
 export ZOOCFGDIR=${ZOO_CONF_DIR:-/conf}
-for file in java.env zookeeper-env.sh; do
+export ZOO_LOG_DIR=${ZOO_LOG_DIR:-/logs}
+for file in java.env zookeeper-env.sh logback.xml; do
   [ ! -f "/opt/bitnami/zookeeper/conf/$file" ] || ZOOCFGDIR=/opt/bitnami/zookeeper/conf
 done
 # The next container may have another uid in the same group.

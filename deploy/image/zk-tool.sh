@@ -4,6 +4,8 @@ set -euo pipefail
 
 tool=${0##*/}
 if [ "$tool $*" = 'zkServer.sh start-foreground' ] && [ -z "${ZOOCFGDIR:-}${ZOOCFG:-}" ]; then
+  # Scripts search the command lines of processes for ZooKeeper's main class.
+  export SERVER_JVMFLAGS="-Dzkserver.main=org.apache.zookeeper.server.quorum.QuorumPeerMain ${SERVER_JVMFLAGS:-}"
   exec /run.sh
 fi
 [ "$$ $tool" != '1 zkServer.sh' ] || exec tini -- "$0" "$@"

@@ -4,6 +4,7 @@ import static conclave.compat.Filler.create;
 import static conclave.compat.Filler.name;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.harness.Await;
 import conclave.harness.ChildServer;
 import conclave.harness.Command;
 import conclave.harness.FreePorts;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -90,6 +92,31 @@ class CollectorsTest {
   void stop() {
     server.close();
     assertThat(server.log()).doesNotContain("OutOfMemoryError");
+  }
+
+  @ParameterizedTest(name = "Java {0}")
+  @MethodSource("javas")
+  void anIdleServerReturnsItsHeap(int major, Path javaHome) throws Exception {
+    Path log = dir.resolve("gc.log");
+    start(
+        new ServerJvm(
+            javaHome, List.of("-Xmx2g", "-XX:G1PeriodicGCInterval=1000", "-Xlog:gc:file=" + log)));
+    int znodes = 4_000;
+    filler.write(znodes, 1, i -> create("/" + i, 100_000));
+    filler.write(znodes, 1, i -> new Request.Delete("/" + i, -1));
+
+    Await.until(
+        "a small heap",
+        120_000,
+        () -> {
+          List<Integer> sizesMb =
+              Pattern.compile("\\((\\d+)M\\)")
+                  .matcher(Files.readString(log))
+                  .results()
+                  .map(size -> Integer.valueOf(size.group(1)))
+                  .toList();
+          return sizesMb.getLast() <= 160;
+        });
   }
 
   @ParameterizedTest(name = "Java {0}")

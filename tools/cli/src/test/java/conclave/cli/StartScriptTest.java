@@ -115,16 +115,94 @@ class StartScriptTest {
     Files.writeString(
         Files.createDirectory(mount.resolve("cpu")).resolve("cpu.cfs_period_us"), "100000\n");
     Files.writeString(mount.resolve(file), limit + "\n");
-    Path list = Files.writeString(home.resolve("cgroup"), cgroup + "\n");
-    Path script = home.resolve("bin/lib/cgroup.sh");
-    Files.writeString(
-        script,
-        Files.readString(script) + "cgroup_list='%s' cgroup_mount='%s'\n".formatted(list, mount));
+    useCgroup(cgroup, mount);
 
     Called called = call(flag == null ? Map.of() : Map.of("JVMFLAGS", flag), "server");
 
     assertThat(flags(called).contains("-XX:TieredStopAtLevel=1")).isEqualTo(isChosen);
     assertThat(called.said()).isEmpty();
+  }
+
+  private void useCgroup(String line, Path mount) throws IOException {
+    Path list = Files.writeString(home.resolve("cgroup"), line + "\n");
+    Path script = home.resolve("bin/lib/cgroup.sh");
+    Files.writeString(
+        script,
+        Files.readString(script) + "cgroup_list='%s' cgroup_mount='%s'\n".formatted(list, mount));
+  }
+
+  @Test
+  void theMemoryLimitOfAHiddenParentCounts() throws Exception {
+    Path memory = Files.createDirectories(home.resolve("cgroups/memory"));
+    Files.writeString(memory.resolve("memory.limit_in_bytes"), "9223372036854771712\n");
+    Files.writeString(
+        memory.resolve("memory.stat"), "rss 1\nhierarchical_memory_limit 536870912\ntotal_rss 1\n");
+    useCgroup("4:memory:/ecs/task/container", memory.getParent());
+
+    assertThat(call(Map.of(), "server").arguments()).contains("-Xmx280m");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"linux-gnu, true", "linux, true", "linux-musl, false", "darwin24, false"})
+  void nativeLibrariesAreUsedWithGlibc(String system, boolean isUsed) throws Exception {
+    Files.createDirectories(home.resolve("target/dist/lib/native"));
+
+    assertThat(call(Map.of("OSTYPE", system), "server").arguments())
+        .filteredOn(flag -> flag.startsWith("-Dsun.boot.library.path="))
+        .hasSize(isUsed ? 1 : 0);
+  }
+
+  @Test
+  void aNewerJavaGetsTheHeapOfJava25() throws Exception {
+    Files.writeString(home.resolve("jdk/release"), "JAVA_VERSION=\"27\"\n");
+
+    assertThat(
+            call(Map.of("JVMFLAGS", "-XX:MaxRAM=2g -XX:MaxRAMPercentage=60"), "server").arguments())
+        .contains("-Xmx1228m", "-XX:MinHeapFreeRatio=40", "-XX:MaxHeapFreeRatio=70");
+    assertThat(call(Map.of("JVMFLAGS", "-Xmx1g -XX:MaxHeapFreeRatio=20"), "server").arguments())
+        .noneMatch(flag -> flag.contains("MinHeapFreeRatio"));
+  }
+
+  @Test
+  void theManualHasTheExitCodeOfAFullHeap() throws Exception {
+    Path program =
+        Files.writeString(
+            home.resolve("Full.java"), "void main() { IO.println(new long[1 << 27].length); }");
+    List<String> flags = flags(call(Map.of("JVMFLAGS", "-Xmx128m"), "server"));
+
+    int code =
+        Command.of(Path.of(System.getProperty("java.home"), "bin/java"), flags, program)
+            .run()
+            .exitCode();
+
+    assertThat(Files.readAllLines(Path.of("../../docs/operate/running.md")))
+        .anyMatch(line -> line.startsWith("| " + code + " |") && line.contains("heap"));
+  }
+
+  /**
+   * In POSIX mode, bash 4.4 has no process substitution, and no bash allows this function's name.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"zkServer.sh start-foreground", "zkCli.sh", "conclave server"})
+  void environmentFilesGetZooKeepersVariablesAlsoUnderSh(String call) throws Exception {
+    Path conf = Files.createDirectory(home.resolve("conf"));
+    Files.createFile(conf.resolve("zoo.cfg"));
+    Files.writeString(
+        conf.resolve("java.env"),
+        "my-flags() { echo \"-Da=$ZOOBINDIR,$ZOOKEEPER_PREFIX,$ZOOCFG\"; }\nJVMFLAGS=$(my-flags)\n");
+
+    String arguments =
+        Command.of("bash", "--posix", List.of(("bin/" + call).split(" ")))
+            .in(home)
+            .withoutVariables("JMX.*|.*JVM.*|ZK_.*|ZOO.*|.*JAVA.*")
+            .variable("JAVA_HOME", home.resolve("jdk"))
+            .variable("CONCLAVE_ARCHIVE", "off")
+            .variable("ZOOCFGDIR", conf)
+            .run()
+            .orFail();
+
+    Path real = home.toRealPath();
+    assertThat(arguments.lines()).contains("-Da=%s/bin,%s,%s/zoo.cfg".formatted(real, real, conf));
   }
 
   /** Logback and the JVM create their files with the umask. */

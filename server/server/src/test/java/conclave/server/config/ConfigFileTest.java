@@ -44,4 +44,9 @@ class ConfigFileTest {
     Path file = write("zoo.cfg", "dataDir=\\u00zz");
     assertThatThrownBy(() -> ConfigFile.stored(file)).hasMessageStartingWith("zoo.cfg:1:");
   }
+
+  @Test
+  void theVariablesOfOtherCommandsCauseNoWarning() {
+    assertThat(new Environment(Map.of("CONCLAVE_SECRET_FILE", "/a")).warnings()).isEmpty();
+  }
 }

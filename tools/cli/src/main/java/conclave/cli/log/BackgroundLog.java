@@ -7,6 +7,7 @@ import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.spi.ConfigurationEventListener;
 import conclave.server.admin.LogQueue;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.util.IdentityHashMap;
 import java.util.function.UnaryOperator;
 import org.slf4j.LoggerFactory;
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class BackgroundLog implements AutoCloseable {
   private static final long FLUSH_WITHIN_MS = 1_000;
 
+  private final String serverId;
   private final PrintStream out = System.out;
   private final PrintStream err = System.err;
   private final Thread exitHook =
@@ -28,17 +30,32 @@ public final class BackgroundLog implements AutoCloseable {
   private final ConfigurationEventListener reloads = event -> wrapAppenders();
 
   public BackgroundLog() {
+    this("");
+  }
+
+  /**
+   * @param serverId for {@code %X{myid}}, as in ZooKeeper's patterns; empty for none
+   */
+  public BackgroundLog(String serverId) {
+    this.serverId = serverId;
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       context.addConfigurationEventListener(reloads);
     }
     wrapAppenders();
-    System.setOut(new QueuedStream(out));
-    System.setErr(new QueuedStream(err));
+    String path = System.getenv("CONCLAVE_OUTPUT");
+    PrintStream file =
+        path == null
+            ? null
+            : new PrintStream(
+                new OutputFile(Path.of(path), err, OutputFile.MAX_BYTES, System::nanoTime));
+    System.setOut(new QueuedStream(file == null ? out : file));
+    System.setErr(new QueuedStream(file == null ? err : file));
     Runtime.getRuntime().addShutdownHook(exitHook);
   }
 
-  private static void wrapAppenders() {
-    replaceAppenders(each -> each instanceof QueuedAppender ? each : new QueuedAppender(each));
+  private void wrapAppenders() {
+    replaceAppenders(
+        each -> each instanceof QueuedAppender ? each : new QueuedAppender(each, serverId));
   }
 
   private static void replaceAppenders(UnaryOperator<Appender<ILoggingEvent>> replacement) {

@@ -37,7 +37,7 @@ final class LogLine extends LayoutBase<ILoggingEvent> {
   }
 
   /** Escapes control characters, so that client data in a message can't forge log lines. */
-  private static void appendOnOneLine(StringBuilder line, String message) {
+  static void appendOnOneLine(StringBuilder line, String message) {
     for (int i = 0; i < message.length(); i++) {
       char c = message.charAt(i);
       switch (c) {

@@ -9,13 +9,16 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import conclave.cli.common.VisibleText;
+import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Configures Logback without a file, because parsing one takes 0.1 s at each start. {@code
- * -Dlogback.configurationFile=...} replaces this configuration, {@code -Dconclave.log.level=...}
- * the level.
+ * -Dlogback.configurationFile=...} and a {@link ZooKeeperLogFile} replace this configuration,
+ * {@code -Dconclave.log.level=...} the level.
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
   /**
@@ -39,6 +42,36 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     if (System.getProperty(FILE_PROPERTY) != null) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
+    Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+    root.setLevel(Level.INFO);
+    // Whatever the level is, an audit log must be complete.
+    QueuedAppender.AUDIT_LOGGERS.forEach(name -> context.getLogger(name).setLevel(Level.INFO));
+    // MSAL logs the token endpoint's answers unfiltered; the backup reports its failures.
+    context.getLogger("com.microsoft.aad").setLevel(Level.OFF);
+    String file = zooKeeperFile();
+    Optional<String> problem =
+        file.isEmpty() ? Optional.empty() : ZooKeeperLogFile.apply(new File(file), context);
+    if (file.isEmpty() || (problem.isPresent() && !ZooKeeperLogFile.hasConsole(root))) {
+      root.addAppender(newConsole(context));
+    }
+    root.setLevel(Level.toLevel(option("CONCLAVE_LOG_LEVEL", LEVEL_PROPERTY), root.getLevel()));
+    problem.ifPresent(text ->
+        System.err.println(
+            VisibleText.of(
+                "WARN "
+                    + file
+                    + " can't be honoured, so the log is also written here. "
+                    + text
+                    + ".")));
+    if (file.isEmpty()
+        && root.getLevel() == Level.WARN
+        && System.getenv("CONCLAVE_LOG_LEVEL") == null) {
+      REPORTED_BY_COMMANDS.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
+    }
+    return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  }
+
+  private static ConsoleAppender<ILoggingEvent> newConsole(LoggerContext context) {
     LayoutBase<ILoggingEvent> line = isJson() ? new JsonLogLine() : new LogLine();
     line.setContext(context);
     line.start();
@@ -52,17 +85,18 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     console.setTarget("System.err");
     console.setEncoder(encoder);
     console.start();
-    Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-    root.setLevel(Level.toLevel(option("CONCLAVE_LOG_LEVEL", LEVEL_PROPERTY), Level.INFO));
-    root.addAppender(console);
-    // Commands log only warnings by default, but an audit log must be complete.
-    context.getLogger("conclave.console.audit").setLevel(Level.INFO);
-    // MSAL logs the token endpoint's answers unfiltered; the backup reports its failures.
-    context.getLogger("com.microsoft.aad").setLevel(Level.OFF);
-    if (root.getLevel() == Level.WARN && System.getenv("CONCLAVE_LOG_LEVEL") == null) {
-      REPORTED_BY_COMMANDS.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
-    }
-    return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    return console;
+  }
+
+  /** Returns the file beside {@code zoo.cfg}; empty if there is none, or a format is chosen. */
+  private static String zooKeeperFile() {
+    return option("CONCLAVE_LOG_FORMAT", FORMAT_PROPERTY).isEmpty()
+        ? System.getProperty("conclave.log.configuration", "")
+        : "";
+  }
+
+  static boolean hasFile() {
+    return System.getProperty(FILE_PROPERTY) != null || !zooKeeperFile().isEmpty();
   }
 
   /** Chooses level and format, unless their variables do. Call it before the first logger. */
@@ -78,9 +112,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
 
   /** Whether the operator has chosen neither a level, nor JSON, nor a file for Logback. */
   public static boolean isDefault() {
-    return System.getProperty(FILE_PROPERTY) == null
-        && option("CONCLAVE_LOG_LEVEL", LEVEL_PROPERTY).isEmpty()
-        && !isJson();
+    return !hasFile() && option("CONCLAVE_LOG_LEVEL", LEVEL_PROPERTY).isEmpty() && !isJson();
   }
 
   private static String option(String variable, String property) {

@@ -6,11 +6,11 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import conclave.server.admin.AuditLog;
 import conclave.server.admin.LogQueue;
 import java.util.Set;
+import org.slf4j.MDC;
 
 /** Passes events to another appender through a {@link LogQueue}. */
 final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
-  private static final Set<String> AUDIT_LOGGERS =
-      Set.of(AuditLog.LOGGER, "conclave.console.audit");
+  static final Set<String> AUDIT_LOGGERS = Set.of(AuditLog.LOGGER, "conclave.console.audit");
 
   /** The approximate memory of a stack trace. */
   private static final int TRACE_BYTES = 2_000;
@@ -20,10 +20,13 @@ final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
   private final Appender<ILoggingEvent> target;
   private final LogQueue queue = new LogQueue();
 
-  /** An operator's pattern may show the class and the line, as ZooKeeper's does. */
-  private final boolean needsCaller = System.getProperty("logback.configurationFile") != null;
+  private final String serverId;
 
-  QueuedAppender(Appender<ILoggingEvent> target) {
+  /** An operator's pattern may show the class, the line and the id, as ZooKeeper's does. */
+  private final boolean needsCaller = LogSetup.hasFile();
+
+  QueuedAppender(Appender<ILoggingEvent> target, String serverId) {
+    this.serverId = serverId;
     this.target = target;
     setContext(target.getContext());
     setName("queue of " + target.getName());
@@ -39,10 +42,11 @@ final class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
 
   @Override
   protected void append(ILoggingEvent event) {
-    event.prepareForDeferredProcessing();
     if (needsCaller) {
+      MDC.put("myid", serverId);
       event.getCallerData();
     }
+    event.prepareForDeferredProcessing();
     int traceBytes = event.getThrowableProxy() == null ? 0 : TRACE_BYTES;
     int callerBytes = needsCaller ? TRACE_BYTES / 4 : 0;
     queue.add(

@@ -232,7 +232,11 @@ public final class ServerCommand implements Callable<Integer> {
   private static int run(
       ServerConfig config, Supervisor supervisor, Function<ConclaveServer, Runnable> started)
       throws CommandFailure {
-    BackgroundLog log = new BackgroundLog();
+    BackgroundLog log =
+        new BackgroundLog(
+            config.ensemble().isDistributed()
+                ? Long.toString(config.directories().serverId())
+                : "");
     try {
       return ServerProcess.run(config, supervisor, started);
     } catch (StorageException e) {

@@ -1,0 +1,142 @@
+package conclave.compat;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.harness.Await;
+import conclave.harness.Command;
+import conclave.harness.FreePorts;
+import conclave.harness.RawClient;
+import conclave.protocol.Request;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The logs of a server that zkServer.sh has started. */
+@Tag("full")
+final class ScriptLogsTest {
+  private static final String LOGBACK =
+      """
+      <configuration>
+        <appender name="MAIN" class="ch.qos.logback.core.FileAppender">
+          <file>${zookeeper.log.dir}/${zookeeper.log.file}</file>
+          <encoder><pattern>[myid:%X{myid}] %C{1} %m%n</pattern></encoder>
+        </appender>
+        <appender name="AUDIT" class="ch.qos.logback.core.FileAppender">
+          <file>${zookeeper.log.dir}/audit.log</file>
+          <encoder><pattern>%m%n</pattern></encoder>
+        </appender>
+        <logger name="org.apache.zookeeper.audit.Slf4jAuditLogger" additivity="false">
+          <appender-ref ref="AUDIT"/>
+        </logger>
+        <root level="INFO"><appender-ref ref="MAIN"/></root>
+      </configuration>
+      """;
+
+  private ScriptHost host;
+
+  @BeforeEach
+  void install(@TempDir Path dir) throws Exception {
+    host = new ScriptHost(Target.CONCLAVE, dir);
+    addSettings("audit.enable=true\n");
+  }
+
+  @AfterEach
+  void stop() {
+    host.close();
+  }
+
+  private void addSettings(String lines) throws Exception {
+    Files.writeString(host.home.resolve("conf/zoo.cfg"), lines, StandardOpenOption.APPEND);
+  }
+
+  private Command start() {
+    return host.script("zkServer.sh", "start").variable("ZOO_LOG_FILE", "main.log");
+  }
+
+  private void runWithOneWrite(Command start) throws Exception {
+    start.run().orFail();
+    Await.until("the server", () -> host.script("zkServer.sh", "status").succeeds());
+    write();
+    host.close();
+  }
+
+  private void write() throws Exception {
+    try (RawClient client = RawClient.connect(host.port)) {
+      client.call(new Request.Delete("/a\u001bb", -1));
+    }
+  }
+
+  @Test
+  void theFileBesideZooCfgGetsTheLogAndTheAuditOfOnlyTheServer() throws Exception {
+    Files.writeString(host.home.resolve("conf/logback.xml"), LOGBACK);
+    addSettings(
+        "standaloneEnabled=false\ninitLimit=10\nsyncLimit=5\nserver.7=127.0.0.1:%d:%d\n"
+            .formatted(FreePorts.next(), FreePorts.next()));
+    host.script("conclave", "server", "--check", "conf/zoo.cfg")
+        .variable("CONCLAVE_MY_ID", 7)
+        .run()
+        .orFail();
+    host.zkCli("-timeout", 100, "ls", "/").run();
+    assertThat(host.home.resolve("logs")).doesNotExist();
+
+    runWithOneWrite(start().variable("CONCLAVE_MY_ID", 7));
+
+    assertThat(host.home.resolve("logs/main.log"))
+        .content()
+        .contains("[myid:7] c.s.ServerProcess Stopped.")
+        .doesNotContain("operation=");
+    assertThat(host.home.resolve("logs/audit.log"))
+        .content()
+        .contains("operation=delete")
+        .doesNotContain("\u001b");
+    assertThat(host.output()).content().doesNotContain("Stopped.", "WARN");
+  }
+
+  @Test
+  void aFormatTakesPrecedence() throws Exception {
+    Files.writeString(host.home.resolve("conf/logback.xml"), LOGBACK);
+
+    runWithOneWrite(start().variable("CONCLAVE_LOG_FORMAT", "json"));
+
+    assertThat(host.home.resolve("logs/main.log")).doesNotExist();
+    assertThat(host.output()).content().contains("\"message\":\"Stopped.\"");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "logback.xml, ch.qos.logback.core.FileAppender, com.example.Missing, CLASSPATH",
+    "logback.xml, </configuration>, '', Correct the file",
+    "log4j.properties, <, '', Put a logback.xml beside it"
+  })
+  void aFileThatDoesNotWorkIsReportedAndLosesNoLine(
+      String name, String good, String bad, String cure) throws Exception {
+    Files.writeString(host.home.resolve("conf").resolve(name), LOGBACK.replace(good, bad));
+
+    runWithOneWrite(start());
+
+    assertThat(host.output()).content().contains(name, cure, "operation=delete", "Stopped.");
+  }
+
+  @Test
+  void theOutputSurvivesARestartAndARotation() throws Exception {
+    runWithOneWrite(start());
+    start().run().orFail();
+    Path output = host.output();
+    Path rotated = Files.move(output, Path.of(output + ".1"));
+
+    Await.until(
+        "a new file",
+        () -> {
+          write();
+          return Files.exists(output) && Files.readString(output).contains("operation=delete");
+        });
+    assertThat(rotated).content().containsSubsequence("Stopped.", "Starting Conclave");
+  }
+}
