@@ -38,9 +38,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class CheckedSslHandler extends HelloHandler {
 
-  /** Checks the peer's chain, without blocking. */
   interface Check {
-    CompletableFuture<Admitted> of(List<X509Certificate> chain)
+    /**
+     * Checks the peer's chain, without blocking.
+     *
+     * @param handshake is done early if the connection closes
+     */
+    CompletableFuture<Admitted> of(List<X509Certificate> chain, Future<?> handshake)
         throws CertificateException, TlsException;
   }
 
@@ -97,7 +101,7 @@ final class CheckedSslHandler extends HelloHandler {
     try {
       List<X509Certificate> chain = chainOf(engine().getSession());
       if (!chain.isEmpty()) {
-        return check.of(chain).thenAccept(verdict -> admitted = verdict);
+        return check.of(chain, checked).thenAccept(verdict -> admitted = verdict);
       }
       // A resumed handshake asks for no certificate, so its session must have one.
       return engine().getUseClientMode() || engine().getNeedClientAuth()

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.ReferenceCountUtil;
+import io.netty.util.concurrent.Future;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathBuilder;
 import java.security.cert.CertStore;
@@ -18,6 +19,7 @@ import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -83,9 +85,10 @@ final class TlsSide implements AutoCloseable {
         new CheckedSslHandler(
             engine,
             tasks,
-            chain -> {
+            (chain, handshake) -> {
               Admitted admitted = admit(used, chain, engine.getSession(), at);
-              return checkByNetwork(chain, host, engine, waiting).thenApply(done -> admitted);
+              return checkByNetwork(chain, host, engine, waiting, handshake)
+                  .thenApply(done -> admitted);
             });
     WithdrawalGate.Port gate = at.gate();
     if (gate != null) {
@@ -137,7 +140,11 @@ final class TlsSide implements AutoCloseable {
   }
 
   private CompletableFuture<Void> checkByNetwork(
-      List<X509Certificate> chain, String host, SSLEngine engine, Executor waiting) {
+      List<X509Certificate> chain,
+      String host,
+      SSLEngine engine,
+      Executor waiting,
+      Future<?> handshake) {
     if (revocations == null && hosts == null) {
       return completedFuture(null);
     }
@@ -145,7 +152,8 @@ final class TlsSide implements AutoCloseable {
         new Peer(chain, host, hosts == null ? Set.of() : hosts.members()),
         sessionCreatedMs(engine),
         () ->
-            checkHost(chain.get(0), host).thenCompose(matches -> checkRevocations(chain, waiting)));
+            checkHost(chain.get(0), host)
+                .thenCompose(matches -> checkRevocations(chain, waiting, handshake)));
   }
 
   /**
@@ -168,12 +176,21 @@ final class TlsSide implements AutoCloseable {
         : hosts.ofClient(certificate, host);
   }
 
-  private CompletableFuture<Void> checkRevocations(List<X509Certificate> chain, Executor waiting) {
+  private CompletableFuture<Void> checkRevocations(
+      List<X509Certificate> chain, Executor waiting, Future<?> handshake) {
     if (revocations == null) {
       return completedFuture(null);
     }
     PKIXBuilderParameters checks = (PKIXBuilderParameters) revocations.clone();
-    return CompletableFuture.runAsync(() -> buildPath(checks, chain), waiting);
+    return CompletableFuture.runAsync(
+        () -> {
+          // After an outage of the responder, new clients must not wait behind closed connections.
+          if (handshake.isDone()) {
+            throw new CancellationException("the connection is closed");
+          }
+          buildPath(checks, chain);
+        },
+        waiting);
   }
 
   /**
@@ -193,7 +210,12 @@ final class TlsSide implements AutoCloseable {
           CertStore.getInstance("Collection", new CollectionCertStoreParameters(chain)));
       pathBuilder().build(checks);
     } catch (GeneralSecurityException e) {
-      throw new CompletionException(e);
+      // The chain is trusted already. Unless it is revoked, the builder drops the cause.
+      throw new CompletionException(
+          e.getCause() != null
+              ? e
+              : new CertificateException(
+                  "the certificate's revocation status is unknown: it names no CRL or OCSP responder, or that doesn't answer"));
     }
   }
 }

@@ -851,7 +851,7 @@ public final class Settings {
           .twin()
           .help("These versions are used.");
   static final Setting<List<String>> SSL_CIPHERSUITES =
-      ALL.property("ssl.ciphersuites", list("list").noDefault("the JVM's"))
+      ALL.property("ssl.ciphersuites", list("list").noDefault("Netty's"))
           .twin()
           .help("These cipher suites are used.");
   static final Setting<SslProvider> SSL_PROVIDER =

@@ -146,11 +146,16 @@ public final class ClientPort implements AutoCloseable {
       throws java.io.IOException {
     Channel listener = IoLoops.bind(bootstrap(tls, plainToo), address);
     if (tls != null && !plainToo) {
-      IoLoop loop = parts.loops().of(listener);
       listener
           .pipeline()
           .addFirst(
-              new BacklogShedder(() -> loop.recorder().count(Counter.TLS_HANDSHAKE_EXCEEDED)));
+              new BacklogShedder(
+                  parts.clock()::monotonicMs,
+                  client -> {
+                    parts.loops().of(listener).recorder().count(Counter.TLS_HANDSHAKE_EXCEEDED);
+                    refusals.refused(
+                        "this server is too busy for all TLS handshakes. Give it more CPU", client);
+                  }));
     }
     listeners.add(listener);
     return (InetSocketAddress) listener.localAddress();

@@ -79,7 +79,7 @@ class HandshakeQueueTest {
     EmbeddedChannel server =
         new EmbeddedChannel(
             new CheckedSslHandler(
-                engine(false), queue.new Steps(), chain -> new CompletableFuture<>()));
+                engine(false), queue.new Steps(), (chain, handshake) -> new CompletableFuture<>()));
     server.writeInbound(client.<Object>readOutbound());
     server.writeInbound(Unpooled.wrappedBuffer(new byte[20_000]));
     assertThat(server.isOpen()).isTrue();

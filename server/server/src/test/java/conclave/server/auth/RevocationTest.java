@@ -6,6 +6,7 @@ import conclave.harness.Command;
 import conclave.server.config.ServerConfig.Tls;
 import conclave.server.config.ZooCfg;
 import conclave.server.transport.IoLoops;
+import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -14,6 +15,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.handler.ssl.SslHandler;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -24,9 +26,13 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +100,53 @@ class RevocationTest {
     } finally {
       loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
     }
+  }
+
+  @Test
+  void aMissingListIsNamedAndAClosedConnectionAsksForNone() throws Exception {
+    ServerSocket lists = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"));
+    AtomicInteger fetches = new AtomicInteger();
+    Thread.startVirtualThread(() -> {
+      while (!lists.isClosed()) {
+        try (Socket fetch = lists.accept()) {
+          fetches.incrementAndGet();
+        } catch (IOException closed) {
+          // The test has ended.
+        }
+      }
+    });
+    makeCertificates(lists.getLocalPort());
+    Tls client = settings("good", false);
+    List<Runnable> checks = new ArrayList<>();
+    List<Throwable> failures = new ArrayList<>();
+    try (lists;
+        ClientTls tls = new ClientTls(settings("good", true))) {
+      for (boolean isClosed : List.of(true, false)) {
+        SSLEngine engine = ClientTls.outgoingContext(client).createSSLEngine();
+        engine.setUseClientMode(true);
+        CheckedSslHandler server =
+            tls.context.apply(clients ->
+                clients
+                    .side()
+                    .newHandler(
+                        UnpooledByteBufAllocator.DEFAULT,
+                        "127.0.0.2",
+                        1,
+                        Runnable::run,
+                        checks::add,
+                        CertificateRules.Port.withoutNames(null)));
+        try (MemoryConnection connection = new MemoryConnection(new SslHandler(engine), server)) {
+          if (isClosed) {
+            connection.server.close();
+          }
+          checks.removeFirst().run();
+          connection.exchange();
+          assertThat(fetches.get() == 0).isEqualTo(isClosed);
+          failures.add(server.handshakeFuture().cause());
+        }
+      }
+    }
+    assertThat(failures.getLast()).hasMessageContaining("revocation status is unknown");
   }
 
   private void makeCertificates(int listPort) throws Exception {

@@ -3,6 +3,7 @@ package conclave.server.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.replica.ExpiryPause;
+import conclave.server.loop.Clock;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -19,13 +20,15 @@ import org.junit.jupiter.api.Test;
 
 @Tag("full")
 class BacklogShedderTest {
-  private static final int SHED = -1;
+  private enum Outcome {
+    ACCEPTED,
+    SHED
+  }
 
   private final EventLoopGroup loop =
       new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
 
-  /** The client's port for each accepted connection. */
-  private final BlockingQueue<Integer> outcomes = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Outcome> outcomes = new LinkedBlockingQueue<>();
 
   @AfterEach
   void stop() {
@@ -33,30 +36,38 @@ class BacklogShedderTest {
   }
 
   @Test
-  void lateConnectionsAreShedOnlyAfterAClientHasGivenUp() throws Exception {
+  void lateConnectionsAreShedOnlyWhileManyClientsGiveUp() throws Exception {
     Channel listener =
         IoLoops.bind(
-            IoLoops.newBootstrap(
-                loop, each -> outcomes.add(((InetSocketAddress) each.remoteAddress()).getPort())),
+            IoLoops.newBootstrap(loop, each -> outcomes.add(Outcome.ACCEPTED)),
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-    listener.pipeline().addFirst(new BacklogShedder(() -> outcomes.add(SHED)));
+    listener
+        .pipeline()
+        .addFirst(
+            new BacklogShedder(Clock.SYSTEM::monotonicMs, client -> outcomes.add(Outcome.SHED)));
+
+    assertThat(countShedAfterAPause(listener, BacklogShedder.MANY_CLIENTS + 1)).isEqualTo(2);
+    assertThat(countShedAfterAPause(listener, 3)).as("beside a few probes").isZero();
+  }
+
+  /** So many clients give up during a pause, and a last one waits. */
+  private int countShedAfterAPause(Channel listener, int impatient) throws Exception {
+    // The kernel's clock is coarse, so the pause begins before the first connection.
     loop.submit(() -> listener.config().setAutoRead(false)).sync();
-
-    try (Socket patient = connect(listener)) {
+    loop.schedule(() -> {}, 50, TimeUnit.MILLISECONDS).sync();
+    for (int i = 0; i < impatient; i++) {
       connect(listener).close();
-      try (Socket late = connect(listener)) {
-        loop.schedule(
-            () -> listener.config().setAutoRead(true),
-            ExpiryPause.LATE_MS + 50,
-            TimeUnit.MILLISECONDS);
-
-        assertThat(new int[] {outcomes.take(), outcomes.take(), outcomes.take()})
-            .containsExactlyInAnyOrder(patient.getLocalPort(), SHED, SHED);
-        assertThat(late.getInputStream().read()).isNegative();
+    }
+    try (Socket patient = connect(listener)) {
+      loop.schedule(
+          () -> listener.config().setAutoRead(true),
+          ExpiryPause.LATE_MS + 50,
+          TimeUnit.MILLISECONDS);
+      int shed = 0;
+      for (int i = 0; i <= impatient; i++) {
+        shed += outcomes.take() == Outcome.SHED ? 1 : 0;
       }
-      try (Socket fresh = connect(listener)) {
-        assertThat(outcomes.take()).isEqualTo(fresh.getLocalPort());
-      }
+      return shed;
     }
   }
 
