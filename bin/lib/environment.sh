@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sources zookeeper-env.sh and java.env, as ZooKeeper's scripts do: from ZOOCFGDIR, or else from the directory of the
 # server's configuration file `config`. They may set any variable, including those of the script that sources this file.
-# Sets `conclave_log_config` to ZooKeeper's configuration of the log in that directory, if a server is started.
+# Sets `conclave_log_config` to ZooKeeper's configuration of the log, if a server is started.
 
 # Whether $1 belongs to this user or to root. Without ZOOCFGDIR, it may also belong to the owner of the configuration
 # file, unless root runs this script. In a directory such as /tmp, any user can put a script beside a configuration
@@ -46,13 +46,20 @@ fi
 
 # Logback's file can write any other, so it needs the same trust.
 conclave_log_config=
-if [[ -f ${config:-} || ${conclave_arguments[0]:-} == container ]] && [ -n "${ZOOCFGDIR:-}" ]; then
-  for file in "$ZOOCFGDIR"/{logback.xml,log4j.properties}; do
+if [[ -f ${config:-} || ${conclave_arguments[0]:-} == container ]]; then
+  [[ ${config:-} == */* ]] && conclave_beside=${config%/*} || conclave_beside=.
+  [ -n "${config:-}" ] || conclave_beside=${ZOOCFGDIR:-/conf}
+  for file in {"${ZOOCFGDIR:-$conclave_beside}","$conclave_beside"}/logback.xml "$conclave_beside/log4j.properties"; do
     [ ! -f "$file" ] || conclave_log_config=${conclave_log_config:-$file}
   done
+  [ "${conclave_log_config%/*}" = "${ZOOCFGDIR:-}" ] || directory_given=
   if [ -n "$conclave_log_config" ] && ! is_trusted "$conclave_log_config"; then
     echo "Ignoring $conclave_log_config: it belongs to another user, who could use it to write files as $(id -un)." >&2
     conclave_log_config=
+  elif [ -n "$conclave_log_config" ] && is_trusted "${conclave_log_config%/*}" &&
+    [ -z "$(find "${conclave_log_config%/*}/" -prune -perm -o=w)" ]; then
+    # As in ZooKeeper, the file may include resources from its directory.
+    CLASSPATH=${CLASSPATH:-}:${conclave_log_config%/*}
   fi
 fi
 

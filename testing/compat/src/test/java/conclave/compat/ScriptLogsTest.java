@@ -60,11 +60,13 @@ final class ScriptLogsTest {
     return host.script("zkServer.sh", "start").variable("ZOO_LOG_FILE", "main.log");
   }
 
-  private void runWithOneWrite(Command start) throws Exception {
-    start.run().orFail();
+  private Command.Result runWithOneWrite(Command start) throws Exception {
+    Command.Result started = start.run();
+    started.orFail();
     Await.until("the server", () -> host.script("zkServer.sh", "status").succeeds());
     write();
     host.close();
+    return started;
   }
 
   private void write() throws Exception {
@@ -113,15 +115,40 @@ final class ScriptLogsTest {
   @CsvSource({
     "logback.xml, ch.qos.logback.core.FileAppender, com.example.Missing, CLASSPATH",
     "logback.xml, </configuration>, '', Correct the file",
+    "logback.xml, ref=\"MAIN\", ref=\"MAIM\", MAIM",
     "log4j.properties, <, '', Put a logback.xml beside it"
   })
   void aFileThatDoesNotWorkIsReportedAndLosesNoLine(
       String name, String good, String bad, String cure) throws Exception {
     Files.writeString(host.home.resolve("conf").resolve(name), LOGBACK.replace(good, bad));
 
-    runWithOneWrite(start());
+    assertThat(runWithOneWrite(start()).err()).contains(name, cure);
 
-    assertThat(host.output()).content().contains(name, cure, "operation=delete", "Stopped.");
+    assertThat(host.output()).content().contains("Stopped.");
+    Path audit = host.home.resolve("logs/audit.log");
+    assertThat(
+            Files.readString(host.output()) + (Files.exists(audit) ? Files.readString(audit) : ""))
+        .contains("operation=delete");
+  }
+
+  @Test
+  void aFileBesideANamedZooCfgMayIncludeAnotherAndConfigureZooKeepersLogger() throws Exception {
+    Path conf = host.home.resolve("conf");
+    Files.writeString(
+        conf.resolve("part.xml"),
+        LOGBACK
+            .replace("configuration>", "included>")
+            .replace(
+                "<root level", "<root level=\"ERROR\"/><logger name=\"org.apache.zookeeper\" level")
+            .replace("</root>", "</logger>"));
+    Files.writeString(
+        conf.resolve("logback.xml"),
+        "<configuration><include resource=\"part.xml\"/></configuration>");
+
+    runWithOneWrite(start().with(conf.resolve("zoo.cfg")).variable("ZOOCFGDIR", host.home));
+
+    assertThat(host.home.resolve("logs/main.log")).content().containsOnlyOnce("Stopped.");
+    assertThat(host.output()).content().doesNotContain("Warning");
   }
 
   @Test

@@ -58,11 +58,10 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     problem.ifPresent(text ->
         System.err.println(
             VisibleText.of(
-                "WARN "
+                "Warning: "
                     + file
-                    + " can't be honoured, so the log is also written here. "
-                    + text
-                    + ".")));
+                    + " can't be honoured, so the log goes to the console, too. "
+                    + text)));
     if (file.isEmpty()
         && root.getLevel() == Level.WARN
         && System.getenv("CONCLAVE_LOG_LEVEL") == null) {

@@ -10,10 +10,13 @@ import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.status.Status;
+import conclave.server.admin.AuditLog;
 import java.io.File;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Configures the log by ZooKeeper's file beside {@code zoo.cfg}, which bin/conclave has found. */
 final class ZooKeeperLogFile {
@@ -26,11 +29,13 @@ final class ZooKeeperLogFile {
    */
   static Optional<String> apply(File file, LoggerContext context) {
     if (!file.getName().endsWith(".xml")) {
-      return Optional.of("Log4j is not supported. Put a logback.xml beside it, or delete it");
+      return Optional.of("Log4j is not supported. Put a logback.xml beside it, or delete it.");
     }
     for (String word : List.of("m", "msg", "message")) {
       PatternLayout.DEFAULT_CONVERTER_SUPPLIER_MAP.put(word, OneLineMessage::new);
     }
+    // With scan="true", Logback reads the file again.
+    context.addConfigurationEventListener(event -> copyZooKeepersLogger(context));
     JoranConfigurator reader = new JoranConfigurator();
     reader.setContext(context);
     try {
@@ -38,25 +43,45 @@ final class ZooKeeperLogFile {
     } catch (JoranException e) {
       reader.addError(e.getMessage(), e.getCause());
     }
-    Optional<String> problem =
-        context.getStatusManager().getCopyOfStatusList().stream()
-            .filter(status -> status.getLevel() == Status.ERROR)
-            .findFirst()
-            .map(status ->
-                status.getMessage()
-                    + (status.getThrowable() == null ? "" : " (" + status.getThrowable() + ")")
-                    + ". Correct the file, set ZOO_LOG_DIR, or add missing classes to CLASSPATH");
-    if (problem.isPresent()) {
-      // The lines of a logger without a working appender must not vanish.
-      context.getLoggerList().stream()
-          .filter(logger -> startedAppenders(logger).isEmpty())
-          .forEach(logger -> logger.setAdditive(true));
-      return problem;
+    // For Logback, a missing appender or included file is only a warning.
+    boolean losesLines =
+        Stream.of("conclave", AuditLog.LOGGER).anyMatch(name -> !isWritten(name, context));
+    List<Status> statuses = context.getStatusManager().getCopyOfStatusList();
+    if (!losesLines && statuses.stream().noneMatch(each -> each.getLevel() == Status.ERROR)) {
+      return Optional.empty();
     }
-    return startedAppenders(context.getLogger("org.apache.zookeeper")).isEmpty()
-            || !startedAppenders(context.getLogger("conclave")).isEmpty()
-        ? Optional.empty()
-        : Optional.of("Rename the logger org.apache.zookeeper to conclave, or copy it");
+    context.getLoggerList().stream()
+        .filter(logger -> startedAppenders(logger).isEmpty())
+        .forEach(logger -> logger.setAdditive(true));
+    String cause =
+        statuses.stream()
+            .filter(each -> each.getLevel() > Status.INFO)
+            .sorted(Comparator.comparingInt(Status::getLevel).reversed())
+            .limit(3)
+            .map(each ->
+                each.getMessage() + (each.getThrowable() == null ? "" : " " + each.getThrowable()))
+            .reduce((earlier, next) -> earlier + " | " + next)
+            .orElse("a logger has no appender");
+    return Optional.of("Correct the file, or add missing classes to CLASSPATH. Cause: " + cause);
+  }
+
+  /** Gives our loggers the settings for ZooKeeper's, unless the file has some for ours. */
+  private static void copyZooKeepersLogger(LoggerContext context) {
+    Logger theirs = context.getLogger("org.apache.zookeeper");
+    Logger ours = context.getLogger("conclave");
+    if (ours.getLevel() == null && !ours.iteratorForAppenders().hasNext()) {
+      ours.setLevel(theirs.getLevel());
+      ours.setAdditive(theirs.isAdditive());
+      theirs.iteratorForAppenders().forEachRemaining(ours::addAppender);
+    }
+  }
+
+  private static boolean isWritten(String name, LoggerContext context) {
+    Logger logger = context.getLogger(name);
+    String parent =
+        name.contains(".") ? name.substring(0, name.lastIndexOf('.')) : Logger.ROOT_LOGGER_NAME;
+    return !startedAppenders(logger).isEmpty()
+        || (logger.isAdditive() && !name.equals(parent) && isWritten(parent, context));
   }
 
   static boolean hasConsole(Logger logger) {
