@@ -33,7 +33,9 @@ final class JsonCall<Q extends Message> extends Call<Q> implements MovableClient
   private final Exchange exchange;
   private final PortClients clients;
   private final int bodyBytes;
-  private MessageReader input;
+
+  /** Null while there is nothing to read, because even an empty reader holds large buffers. */
+  private @Nullable MessageReader input;
 
   /** Null if the whole body has arrived before the call. */
   private final @Nullable OpenBody openBody;
@@ -54,8 +56,8 @@ final class JsonCall<Q extends Message> extends Call<Q> implements MovableClient
     this.clients = methods.clients();
     String body = exchange.takeBody();
     this.bodyBytes = body.length();
-    this.input = new MessageReader(body);
     this.openBody = exchange.hasOpenBody() ? new OpenBody(this, methods.options()) : null;
+    this.input = openBody == null ? new MessageReader(body) : null;
   }
 
   void start() {
@@ -116,13 +118,13 @@ final class JsonCall<Q extends Message> extends Call<Q> implements MovableClient
       if (text == null) {
         return false;
       }
-      input.close();
+      dropInput();
       input = new MessageReader(text);
     }
     Message.Builder message = method().empty().newBuilderForType();
     try {
       // As in etcd, a request without a body is an empty message, and a second one is ignored.
-      if (input.readNext(message) || isFirst && !method().isStreaming()) {
+      if ((input != null && input.readNext(message)) || isFirst && !method().isStreaming()) {
         isFirst = false;
         pass((Q) message.build(), to);
         if (openBody != null) {
@@ -140,8 +142,10 @@ final class JsonCall<Q extends Message> extends Call<Q> implements MovableClient
 
   /** A watch lasts long, and no budget counts the text of its request. */
   private void dropInput() {
-    input.close();
-    input = new MessageReader("");
+    if (input != null) {
+      input.close();
+      input = null;
+    }
   }
 
   /** As in etcd, a malformed message after others only ends the call. */
@@ -204,7 +208,7 @@ final class JsonCall<Q extends Message> extends Call<Q> implements MovableClient
 
   @Override
   protected void finish() {
-    input.close();
+    dropInput();
     if (openBody != null) {
       openBody.close();
     }
