@@ -6,6 +6,7 @@ import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.CertPathBuilder;
@@ -181,16 +182,13 @@ final class TlsContext {
     }
   }
 
-  /** Returns null without a trust store. */
+  /** Returns null if the JVM's default trust manager suffices. */
   private static @Nullable PKIXBuilderParameters checks(
       Tls tls, @Nullable KeyStore trusted, Revocations revocations) throws TlsException {
-    if (trusted == null) {
-      return null;
-    }
-    PKIXBuilderParameters checks = offlineChecks(trusted);
     if (!tls.crl() && !tls.ocsp()) {
-      return checks;
+      return trusted == null ? null : offlineChecks(trusted);
     }
+    PKIXBuilderParameters checks = offlineChecks(trusted == null ? authoritiesOfJvm() : trusted);
     checks.setRevocationEnabled(true);
     try {
       if ((revocations == Revocations.AFTER_HANDSHAKE
@@ -209,6 +207,19 @@ final class TlsContext {
       return checks;
     } catch (GeneralSecurityException e) {
       throw unusable(e);
+    }
+  }
+
+  private static KeyStore authoritiesOfJvm() throws TlsException {
+    try {
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      for (X509Certificate each : trust(null).getAcceptedIssuers()) {
+        store.setCertificateEntry(Integer.toString(store.size()), each);
+      }
+      return store;
+    } catch (GeneralSecurityException | IOException e) {
+      throw new TlsException("cannot use the JVM's authorities", e);
     }
   }
 

@@ -149,6 +149,36 @@ class RevocationTest {
     assertThat(failures.getLast()).hasMessageContaining("revocation status is unknown");
   }
 
+  @Test
+  void revocationsAreAlsoCheckedForTheJvmsAuthorities() throws Exception {
+    EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    try (ServerSocket lists = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+      makeCertificates(lists.getLocalPort());
+      new Thread(() -> answerAll(lists)).start();
+      Command.of(
+              Path.of(System.getProperty("java.home"), "bin/keytool"),
+              List.of(
+                  "-importcert -noprompt -file ca.pem -keystore jvm.jks -storetype JKS -storepass secret"
+                      .split(" ")))
+          .in(dir)
+          .run()
+          .orFail();
+      System.setProperty("javax.net.ssl.trustStore", dir.resolve("jvm.jks").toString());
+      String text =
+          "dataDir=/d\nsecureClientPort=0\nssl.keyStore.location=%s\nssl.allowedNames=cn:good,cn:revoked\nssl.crl=true\nssl.sslProvider=%s\n"
+              .formatted(dir.resolve("good.pem"), provider);
+      try (ClientTls tls = new ClientTls(ZooCfg.parse(text, Map.of()).clientTls())) {
+        int port = openEchoPort(loop, tls);
+
+        assertThat(isServed(ClientTls.outgoingContext(settings("good", false)), port)).isTrue();
+        assertThat(isServed(ClientTls.outgoingContext(settings("revoked", false)), port)).isFalse();
+      }
+    } finally {
+      System.clearProperty("javax.net.ssl.trustStore");
+      loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
+    }
+  }
+
   private void makeCertificates(int listPort) throws Exception {
     Command.of("sh", "-ec", CERTIFICATES, "sh", listPort).in(dir).run().orFail();
   }
