@@ -96,6 +96,31 @@ class ImageTest {
     assertThat(one.stop()).isZero();
   }
 
+  @Test
+  void aLogbackFileInTheConfigurationsFolderIsUsed() throws Exception {
+    Path conf = engine.volume("conf");
+    Files.writeString(
+        conf.resolve("logback.xml"),
+        """
+        <configuration>
+          <appender name="FILE" class="ch.qos.logback.core.FileAppender">
+            <file>${zookeeper.log.dir}/own.log</file>
+            <encoder><pattern>%m%n</pattern></encoder>
+          </appender>
+          <root level="INFO"><appender-ref ref="FILE"/></root>
+        </configuration>
+        """);
+    Map<String, Path> mounts = new HashMap<>(Map.of("/conf", conf));
+    for (String folder : List.of("/data", "/datalog", "/logs")) {
+      mounts.put(folder, engine.volume("zk" + folder));
+    }
+    Container server = engine.run(new Container.Spec("zk", Map.of(), mounts, List.of()));
+    server.await("/ready");
+
+    assertThat(server.exec("cat /logs/own.log").orFail()).contains("Starting Conclave");
+    assertThat(server.exec("cat /proc/$(pidof java)/cmdline").orFail()).contains("QuorumPeerMain");
+  }
+
   private static void checkHelperPrograms(Container server) {
     assertAll(
         () -> assertThat(server.exec("nc -z -v localhost 2181").exitCode()).as("nc -z").isZero(),
