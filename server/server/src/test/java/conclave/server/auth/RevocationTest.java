@@ -74,9 +74,7 @@ class RevocationTest {
 
   @Test
   void revokedClientIsRefusedAndASlowListBlocksNoEventLoop() throws Exception {
-    EventLoopGroup loop =
-        new MultiThreadIoEventLoopGroup(
-            1, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+    EventLoopGroup loop = newLoop();
     try (ServerSocket lists = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
       lists.setSoTimeout(TIMEOUT_MS);
       makeCertificates(lists.getLocalPort());
@@ -151,7 +149,7 @@ class RevocationTest {
 
   @Test
   void revocationsAreAlsoCheckedForTheJvmsAuthorities() throws Exception {
-    EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    EventLoopGroup loop = newLoop();
     try (ServerSocket lists = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
       makeCertificates(lists.getLocalPort());
       new Thread(() -> answerAll(lists)).start();
@@ -247,5 +245,10 @@ class RevocationTest {
         .anyMatch(String::isEmpty);
     fetch.getOutputStream().write("HTTP/1.0 200 OK\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
     Files.copy(dir.resolve("list"), fetch.getOutputStream());
+  }
+
+  private static EventLoopGroup newLoop() {
+    return new MultiThreadIoEventLoopGroup(
+        1, Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
   }
 }
