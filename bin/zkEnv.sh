@@ -38,7 +38,6 @@ case $config in
 esac
 
 require_config() {
-  echo "Using config: $config" >&2
   if [ ! -r "$config" ]; then
     echo "Cannot read the configuration file $config." >&2
     if [ -r "$ZOOCFGDIR/zoo_sample.cfg" ]; then

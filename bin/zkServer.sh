@@ -33,6 +33,11 @@ action=${1:-}
 # Scripts search the command lines of processes for ZooKeeper's main class.
 export SERVER_JVMFLAGS="-Dzkserver.main=org.apache.zookeeper.server.quorum.QuorumPeerMain ${SERVER_JVMFLAGS:-}"
 
+announce_config() {
+  echo "Using config: $config" >&2
+  require_config
+}
+
 find_pid_file() {
   if [ -z "${ZOOPIDFILE:-}" ]; then
     if [ -z "$data" ]; then
@@ -260,33 +265,33 @@ status() {
 
 case $action in
   start)
-    require_config
+    announce_config
     read_settings "$config"
     start
     ;;
   start-foreground)
-    require_config
+    announce_config
     exec "$bin/conclave" server "$config"
     ;;
   stop)
-    require_config
+    announce_config
     read_settings "$config"
     stop
     ;;
   restart)
-    require_config
+    announce_config
     read_settings "$config"
     stop
     start
     ;;
   status)
-    require_config
+    announce_config
     read_settings "$config"
     status
     ;;
   version) exec "$bin/conclave" --version ;;
   print-cmd)
-    require_config
+    announce_config
     printf '%q server %q\n' "$bin/conclave" "$config"
     ;;
   *) usage ;;

@@ -170,6 +170,7 @@ final class ScriptsComparisonTest {
           Await.until("the server", () -> host.script("zkServer.sh", "status").succeeds());
           List<String> seen = new ArrayList<>();
           Path data = host.home.resolve("data");
+          seen.add("for cron's mail: " + host.script("zkCleanup.sh", "-n", 6).run().err());
           for (List<?> arguments :
               List.of(
                   List.of(data, "-n", 5),
