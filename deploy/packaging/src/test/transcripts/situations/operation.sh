@@ -90,10 +90,14 @@ zk2_gets_a_foreign_volume() {
   start_servers zk2
 }
 
-# Restarts zk2 with a log that delays its next sync for an hour, and writes.
+# Restarts zk2 with a library that stops its syncs, and writes. Unlike a frozen file system, that needs no clean-up.
 disk_of_zk2_hangs() {
-  on zk2 'printf "%s\n" flushDelay=3600000 maxWriteQueuePollTime=3600000 >>/etc/conclave/zoo.cfg; zkServer.sh restart'
+  printf '%s\n' '#include <sys/syscall.h>' '#include <unistd.h>' \
+    'int fdatasync(int fd) { while (!access("/tmp/hang", F_OK)) sleep(1); return syscall(SYS_fdatasync, fd); }' |
+    on zk2 'gcc -shared -fPIC -o /tmp/hang.so -x c -'
+  on zk2 'LD_PRELOAD=/tmp/hang.so zkServer.sh restart'
   await_serving zk2
+  on zk2 'touch /tmp/hang'
   with_kazoo app1 'zk.create("/app")'
 }
 
