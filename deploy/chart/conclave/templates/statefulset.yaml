@@ -137,7 +137,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 3
           resources: {{- toYaml .Values.resources | nindent 12 }}
-          {{- if semverCompare ">=1.27.0-0" .Capabilities.KubeVersion.Version }}
+          {{- if semverCompare ">=1.33.0-0" .Capabilities.KubeVersion.Version }}
           # The heap is sized at the start.
           resizePolicy: [{resourceName: memory, restartPolicy: RestartContainer}]
           {{- end }}

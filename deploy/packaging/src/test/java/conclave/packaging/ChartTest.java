@@ -99,7 +99,7 @@ class ChartTest {
   void aResizedServerRestartsWhereKubernetesKnowsThat() throws Exception {
     assertThat(RenderedChart.with("--kube-version 1.33.0").yaml())
         .contains("{resourceName: memory, restartPolicy: RestartContainer}");
-    assertThat(RenderedChart.with("--kube-version 1.26.0").yaml()).doesNotContain("resizePolicy");
+    assertThat(RenderedChart.with("--kube-version 1.32.0").yaml()).doesNotContain("resizePolicy");
   }
 
   @Test

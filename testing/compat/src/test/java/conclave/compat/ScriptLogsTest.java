@@ -35,7 +35,11 @@ final class ScriptLogsTest {
         <logger name="org.apache.zookeeper.audit.Slf4jAuditLogger" additivity="false">
           <appender-ref ref="AUDIT"/>
         </logger>
-        <root level="INFO"><appender-ref ref="MAIN"/></root>
+        <appender name="QUIET" class="ch.qos.logback.core.ConsoleAppender">
+          <filter class="ch.qos.logback.classic.filter.ThresholdFilter"><level>OFF</level></filter>
+          <encoder><pattern>%m%n</pattern></encoder>
+        </appender>
+        <root level="INFO"><appender-ref ref="MAIN"/><appender-ref ref="QUIET"/></root>
       </configuration>
       """;
 
@@ -115,7 +119,7 @@ final class ScriptLogsTest {
   @CsvSource({
     "logback.xml, ch.qos.logback.core.FileAppender, com.example.Missing, CLASSPATH",
     "logback.xml, </configuration>, '', Correct the file",
-    "logback.xml, ref=\"MAIN\", ref=\"MAIM\", MAIM",
+    "logback.xml, ref=\"AUDIT\", ref=\"ADUIT\", ADUIT",
     "log4j.properties, <, '', Put a logback.xml beside it"
   })
   void aFileThatDoesNotWorkIsReportedAndLosesNoLine(

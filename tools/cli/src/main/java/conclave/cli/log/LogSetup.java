@@ -51,7 +51,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     String file = zooKeeperFile();
     Optional<String> problem =
         file.isEmpty() ? Optional.empty() : ZooKeeperLogFile.apply(new File(file), context);
-    if (file.isEmpty() || (problem.isPresent() && !ZooKeeperLogFile.hasConsole(root))) {
+    if (file.isEmpty() || problem.isPresent()) {
       root.addAppender(newConsole(context));
     }
     root.setLevel(Level.toLevel(option("CONCLAVE_LOG_LEVEL", LEVEL_PROPERTY), root.getLevel()));

@@ -7,7 +7,6 @@ import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.pattern.MessageConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
-import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.status.Status;
 import conclave.server.admin.AuditLog;
@@ -82,10 +81,6 @@ final class ZooKeeperLogFile {
         name.contains(".") ? name.substring(0, name.lastIndexOf('.')) : Logger.ROOT_LOGGER_NAME;
     return !startedAppenders(logger).isEmpty()
         || (logger.isAdditive() && !name.equals(parent) && isWritten(parent, context));
-  }
-
-  static boolean hasConsole(Logger logger) {
-    return startedAppenders(logger).stream().anyMatch(ConsoleAppender.class::isInstance);
   }
 
   private static List<Appender<ILoggingEvent>> startedAppenders(Logger logger) {
