@@ -44,7 +44,7 @@ public final class CommandCheck {
     calls.forEach((key, call) -> {
       if (call instanceof Call.Command command) {
         checkProgram(key + ".command", program(command.words()));
-        checkSpaces(key + ".command", String.join(" ", command.words()));
+        checkSpaces(key + ".command", command.words().get(isShell(command.words()) ? 2 : 0));
       } else if (call instanceof Call.Ssh ssh) {
         checkSpaces(key + ".command", ssh.command());
       }
@@ -63,12 +63,15 @@ public final class CommandCheck {
 
   /** The program, or the path that a shell command begins with; empty for none. */
   private static String program(List<String> words) {
-    boolean shell = words.size() == SHELL_WORDS && words.get(1).equals("-c");
-    if (!shell) {
+    if (!isShell(words)) {
       return words.get(0);
     }
     var path = PATH.matcher(words.get(2).strip().lines().findFirst().orElse(""));
     return path.matches() ? path.group(1) : "";
+  }
+
+  private static boolean isShell(List<String> words) {
+    return words.size() == SHELL_WORDS && words.get(1).equals("-c");
   }
 
   /** A shell doesn't split words at such a character, which would show only in a failover. */

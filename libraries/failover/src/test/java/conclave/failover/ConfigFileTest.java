@@ -236,6 +236,7 @@ class ConfigFileTest {
     String text =
         GOOD.replace("pkill redis", "pkill\u00a0redis")
             .replace("promote", "echo 'a\u00a0b'")
+            .replace(", now]", ", \"right\u00a0now\"]")
             .replace("10.0.0.1:7420", "127.0.0.1:7420")
             .replace("/bin/fence", script.toString());
     assertThat(new CommandCheck(load(text, null)).problems())
