@@ -102,7 +102,7 @@ final class ScriptsComparisonTest {
       strings = {
         "deleteall /t/app\ncreate /t/app\nquit",
         "create /t/app\ncreate /t/app\n\nquit\ncreate /t/late",
-        "create /t/a\nset /t/a x 0\nget /t/a\ndelete /t/a 1\nls /t",
+        "create /t/a\nset /t/a x 0\nget /t/a\nsetAcl /t world:anyone:cdrw 0\ndelete /t/a 1\nls /t",
         "create /t/name 東京　本社\r\nget /t/name true\r\nls /t watch"
       })
   void pipedScripts(String script) throws Exception {

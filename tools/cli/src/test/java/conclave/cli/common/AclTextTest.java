@@ -21,7 +21,14 @@ class AclTextTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"", "world", "world:anyone", "world:anyone:rx", ":a:r", "world:anyone:r,"})
+      strings = {
+        "",
+        "world",
+        "world:anyone",
+        "world:anyone:rx",
+        ":a:r",
+        "world:anyone:r,,ip:::1:w"
+      })
   void invalidAclIsRefusedWithTheSyntax(String text) {
     assertThatThrownBy(() -> AclText.parse(text))
         .isInstanceOf(CommandFailure.class)

@@ -10,7 +10,7 @@ final class OldForms {
 
   /** Returns the arguments with an option instead, and reports that in zkCli's words. */
   static List<String> rewrite(String command, List<String> arguments, Consumer<String> report) {
-    int position = command.equals("set") ? 2 : 1;
+    int position = command.matches("set|setAcl") ? 2 : 1;
     if (arguments.size() <= position
         || arguments.subList(0, position).stream().anyMatch(word -> word.startsWith("-"))) {
       return arguments;
@@ -21,10 +21,10 @@ final class OldForms {
       report.accept(
           "'%s path [watch]' has been deprecated. Please use -w instead.".formatted(command));
       rewritten.set(position, "-w");
-    } else if (command.matches("set|delete") && word.matches("\\d+")) {
+    } else if (command.matches("set|setAcl|delete") && word.matches("\\d+")) {
       report.accept(
           "'%s path%s [version]' has been deprecated. Please use -v instead."
-              .formatted(command, position == 2 ? " data" : ""));
+              .formatted(command, position == 2 ? " ..." : ""));
       rewritten.add(position, "-v");
     }
     return rewritten;
