@@ -15,4 +15,4 @@ bin=$(cd -P "$(dirname "$script")" && pwd)
 home=${bin%/*}
 # shellcheck source=bin/zkEnv.sh
 . "$bin/zkEnv.sh"
-exec "$bin/conclave" shell --zkcli-exit-code "$@"
+exec "$bin/conclave" shell --as-zkcli "$@"

@@ -136,6 +136,15 @@ final class ScriptsComparisonTest {
   }
 
   @Test
+  void eventsAreOnStandardOutput() throws Exception {
+    String script = "addWatch /t\ncreate /t\n" + "sync /t\n".repeat(50) + "delete /t\n";
+    compare(
+        script,
+        host ->
+            List.of("" + host.zkCli().input(script).run().out().contains("NodeCreated path:/t")));
+  }
+
+  @Test
   void anAbsentServerFailsACommand() throws Exception {
     String address = "127.0.0.1:" + FreePorts.next();
     compare(

@@ -104,9 +104,12 @@ public final class ShellEntry implements Callable<Integer> {
       description = "Properties of ZooKeeper's client, such as zookeeper.ssl.trustStore.location.")
   @Nullable Path clientConfiguration;
 
-  /** For zkCli.sh: the last command decides the exit code, and most failures have the code 1. */
-  @Option(names = "--zkcli-exit-code", hidden = true)
-  boolean exitsLikeZkCli;
+  /**
+   * For zkCli.sh: the last command decides the exit code, most failures have the code 1, and events
+   * go to standard output.
+   */
+  @Option(names = "--as-zkcli", hidden = true)
+  boolean isZkCli;
 
   @Mixin TargetOptions connection = new TargetOptions();
 
@@ -130,7 +133,7 @@ public final class ShellEntry implements Callable<Integer> {
     } catch (CommandFailure e) {
       code = Errors.failure(e);
     }
-    return exitsLikeZkCli && (code == ExitCode.USAGE || code == ExitCode.NO_CONNECTION)
+    return isZkCli && (code == ExitCode.USAGE || code == ExitCode.NO_CONNECTION)
         ? ExitCode.REFUSED
         : code;
   }
@@ -158,7 +161,7 @@ public final class ShellEntry implements Callable<Integer> {
       return Interactive.run(commands, target, format, debug);
     }
     PrintStream out = StandardOutput.open(false);
-    Console console = new PipeConsole(out, System.err);
+    Console console = new PipeConsole(out, System.err, isZkCli ? out : System.err);
     try (Shell shell = new Shell(console, target, commands, format, debug)) {
       return runAll(shell);
     }
@@ -224,7 +227,7 @@ public final class ShellEntry implements Callable<Integer> {
 
   /** Returns a script's exit code after a further line. In zkCli, quit keeps the last one. */
   private int combine(int before, int code, String line, Shell shell) {
-    boolean counts = exitsLikeZkCli && Shell.isCommand(line) && !shell.isOver();
+    boolean counts = isZkCli && Shell.isCommand(line) && !shell.isOver();
     return counts || code != ExitCode.DONE ? code : before;
   }
 }

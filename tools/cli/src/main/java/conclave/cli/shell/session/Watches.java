@@ -97,10 +97,10 @@ public final class Watches {
       console.tell(Json.line(EventText.json(event)));
       return;
     }
-    console.tell("");
-    console.tellStyled(console.style().news("WATCHER::"));
-    console.tell("");
-    console.tell(
+    console.tellEvent("");
+    console.tellEvent("WATCHER::");
+    console.tellEvent("");
+    console.tellEvent(
         "WatchedEvent state:SyncConnected type:"
             + EventText.type(event.type())
             + " path:"

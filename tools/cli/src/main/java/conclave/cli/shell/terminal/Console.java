@@ -31,6 +31,11 @@ public interface Console {
   /** Prints a message that is not part of the result: an error, a hint or a watch event. */
   void tell(String line);
 
+  /** Prints a line of a watch's event, on any thread. */
+  default void tellEvent(String line) {
+    tell(line);
+  }
+
   /** Prints a message that was formatted by {@link #style}. */
   default void tellStyled(String line) {
     tell(line);

@@ -13,9 +13,15 @@ public final class PipeConsole implements Console {
 
   private final PrintStream out;
   private final PrintStream err;
+  private final PrintStream events;
   private long lines;
 
   public PipeConsole(PrintStream out, PrintStream err) {
+    this(out, err, err);
+  }
+
+  public PipeConsole(PrintStream out, PrintStream err, PrintStream events) {
+    this.events = events;
     this.out = out;
     this.err = err;
   }
@@ -53,6 +59,13 @@ public final class PipeConsole implements Console {
   public void tell(String line) {
     out.flush();
     err.println(VisibleText.of(line));
+  }
+
+  @Override
+  public void tellEvent(String line) {
+    out.flush();
+    events.println(VisibleText.of(line));
+    events.flush();
   }
 
   @Override
