@@ -188,7 +188,7 @@ start() {
   while is_running "$pid"; do
     if [ "$tenths" -ge 300 ] || grep -Eq '(^|\\n)  stop  ' < <(tail -c "+$((earlier_bytes + 1))" "$out" 2>/dev/null); then
       echo STARTED
-      tail -c "+$((earlier_bytes + 1))" "$out" | grep -E '^(Ignoring|Warning:) .*(logback[.]xml|log4j)' >&2 || true
+      tail -c "+$((earlier_bytes + 1))" "$out" | grep -E '^(Ignoring|Warning:) ' >&2 || true
       return
     fi
     sleep 0.1

@@ -57,8 +57,8 @@ if [[ -f ${config:-} || ${conclave_arguments[0]:-} == container ]]; then
     echo "Ignoring $conclave_log_config: it belongs to another user, who could use it to write files as $(id -un)." >&2
     conclave_log_config=
   elif [ -n "$conclave_log_config" ] && is_trusted "${conclave_log_config%/*}" &&
-    [ -z "$(find "${conclave_log_config%/*}/" -prune -perm -o=w)" ]; then
-    # As in ZooKeeper, the file may include resources from its directory.
+    [ -z "$(find "${conclave_log_config%/*}/" -prune \( -perm -o=w -o -perm -g=w ! -group "$(id -g)" \))" ]; then
+    # As in ZooKeeper, the file may include resources from its directory, unless other users can add classes there.
     CLASSPATH=${CLASSPATH:-}:${conclave_log_config%/*}
   fi
 fi

@@ -9,6 +9,7 @@ import conclave.harness.RawClient;
 import conclave.protocol.Request;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,6 +104,32 @@ final class ScriptLogsTest {
         .contains("operation=delete")
         .doesNotContain("\u001b");
     assertThat(host.output()).content().doesNotContain("Stopped.", "WARN");
+  }
+
+  @Test
+  void aReloadHasTheSameResultAsAStart() throws Exception {
+    String scanned =
+        LOGBACK
+            .replace(
+                "<configuration>", "<configuration scan=\"true\" scanPeriod=\"100 milliseconds\">")
+            .replace("level=\"INFO\"", "level=\"WARN\"");
+    Path file = Files.writeString(host.home.resolve("conf/logback.xml"), scanned);
+    start().run().orFail();
+
+    Files.move(
+        Files.writeString(host.home.resolve("next"), scanned.replace("ref=\"AUDIT", "ref=\"ADUIT")),
+        file,
+        StandardCopyOption.ATOMIC_MOVE);
+    Await.until("the warning", () -> Files.readString(host.output()).contains("Warning: "));
+
+    Await.until(
+        "the audit of a success",
+        () -> {
+          try (RawClient client = RawClient.connect(host.port)) {
+            client.ok(new Request.SetData("/", new byte[0], -1));
+          }
+          return Files.readString(host.output()).contains("operation=setData");
+        });
   }
 
   @Test

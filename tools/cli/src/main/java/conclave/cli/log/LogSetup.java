@@ -13,7 +13,7 @@ import conclave.cli.common.VisibleText;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Configures Logback without a file, because parsing one takes 0.1 s at each start. {@code
@@ -31,43 +31,61 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
           "conclave.client.ClientThread",
           "conclave.recipes.ContenderNode");
 
+  /** It logs credentials and data. Only a file that names this logger enables it. */
+  private static final String HTTP_CLIENT = "org.apache.hc";
+
   static final String LEVEL_PROPERTY = "conclave.log.level";
   private static final String FORMAT_PROPERTY = "conclave.log.format";
   private static final String FILE_PROPERTY = "logback.configurationFile";
 
   @Override
   public ExecutionStatus configure(LoggerContext context) {
-    // HttpClient logs credentials and data. Only a file that names this logger enables it.
-    context.getLogger("org.apache.hc").setLevel(Level.OFF);
+    context.getLogger(HTTP_CLIENT).setLevel(Level.OFF);
     if (System.getProperty(FILE_PROPERTY) != null) {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.setLevel(Level.INFO);
-    // Whatever the level is, an audit log must be complete.
-    QueuedAppender.AUDIT_LOGGERS.forEach(name -> context.getLogger(name).setLevel(Level.INFO));
-    // MSAL logs the token endpoint's answers unfiltered; the backup reports its failures.
-    context.getLogger("com.microsoft.aad").setLevel(Level.OFF);
     String file = zooKeeperFile();
-    Optional<String> problem =
-        file.isEmpty() ? Optional.empty() : ZooKeeperLogFile.apply(new File(file), context);
-    if (file.isEmpty() || problem.isPresent()) {
+    if (file.isEmpty()) {
       root.addAppender(newConsole(context));
-    }
-    root.setLevel(Level.toLevel(option("CONCLAVE_LOG_LEVEL", LEVEL_PROPERTY), root.getLevel()));
-    problem.ifPresent(text ->
-        System.err.println(
-            VisibleText.of(
-                "Warning: "
-                    + file
-                    + " can't be honoured, so the log goes to the console, too. "
-                    + text)));
-    if (file.isEmpty()
-        && root.getLevel() == Level.WARN
-        && System.getenv("CONCLAVE_LOG_LEVEL") == null) {
-      REPORTED_BY_COMMANDS.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
+      setLevels(context);
+      if (root.getLevel() == Level.WARN && System.getenv("CONCLAVE_LOG_LEVEL") == null) {
+        REPORTED_BY_COMMANDS.forEach(name -> context.getLogger(name).setLevel(Level.ERROR));
+      }
+    } else {
+      ZooKeeperLogFile.apply(
+          new File(file),
+          context,
+          problem -> {
+            setLevels(context);
+            if (problem.isPresent()) {
+              root.addAppender(newConsole(context));
+              String text = file + " can't be honoured, so the log goes to the console, too. ";
+              System.err.println(VisibleText.of("Warning: " + text + problem.get()));
+            }
+          });
     }
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+  }
+
+  /** Sets the operator's level, and those of the loggers that a file doesn't name. */
+  private static void setLevels(LoggerContext context) {
+    // Whatever the level is, an audit log must be complete.
+    QueuedAppender.AUDIT_LOGGERS.stream()
+        .map(context::getLogger)
+        .filter(logger -> logger.getLevel() == null && logger.getEffectiveLevel() != Level.OFF)
+        .forEach(logger -> logger.setLevel(Level.INFO));
+    // MSAL logs the token endpoint's answers unfiltered; the backup reports its failures.
+    Stream.of(HTTP_CLIENT, "com.microsoft.aad")
+        .map(context::getLogger)
+        .filter(logger -> logger.getLevel() == null)
+        .forEach(logger -> logger.setLevel(Level.OFF));
+    Level chosen = Level.toLevel(option("CONCLAVE_LOG_LEVEL", LEVEL_PROPERTY), null);
+    if (chosen != null) {
+      context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(chosen);
+      context.getLogger("conclave").setLevel(null);
+    }
   }
 
   private static ConsoleAppender<ILoggingEvent> newConsole(LoggerContext context) {

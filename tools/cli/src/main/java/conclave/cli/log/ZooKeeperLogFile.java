@@ -1,5 +1,6 @@
 package conclave.cli.log;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.PatternLayout;
@@ -8,6 +9,7 @@ import ch.qos.logback.classic.pattern.MessageConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.joran.spi.JoranException;
+import ch.qos.logback.core.spi.ConfigurationEvent;
 import ch.qos.logback.core.status.Status;
 import conclave.server.admin.AuditLog;
 import java.io.File;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Configures the log by ZooKeeper's file beside {@code zoo.cfg}, which bin/conclave has found. */
@@ -24,28 +27,40 @@ final class ZooKeeperLogFile {
   /**
    * Applies as much of the file as works.
    *
-   * @return what doesn't work, with the cure
+   * @param onApplied gets what doesn't work, with the cure; again after each reload by {@code scan}
    */
-  static Optional<String> apply(File file, LoggerContext context) {
+  static void apply(File file, LoggerContext context, Consumer<Optional<String>> onApplied) {
     if (!file.getName().endsWith(".xml")) {
-      return Optional.of("Log4j is not supported. Put a logback.xml beside it, or delete it.");
+      onApplied.accept(Optional.of("Log4j is not supported. Put a logback.xml beside it."));
+      return;
     }
     for (String word : List.of("m", "msg", "message")) {
       PatternLayout.DEFAULT_CONVERTER_SUPPLIER_MAP.put(word, OneLineMessage::new);
     }
-    // With scan="true", Logback reads the file again.
-    context.addConfigurationEventListener(event -> copyZooKeepersLogger(context));
+    context.addConfigurationEventListener(event -> {
+      if (event.getEventType() == ConfigurationEvent.EventType.CONFIGURATION_ENDED_SUCCESSFULLY) {
+        onApplied.accept(complete(context));
+      }
+    });
     JoranConfigurator reader = new JoranConfigurator();
     reader.setContext(context);
     try {
       reader.doConfigure(file);
     } catch (JoranException e) {
       reader.addError(e.getMessage(), e.getCause());
+      onApplied.accept(complete(context));
     }
+  }
+
+  private static Optional<String> complete(LoggerContext context) {
+    copyZooKeepersLogger(context);
     // For Logback, a missing appender or included file is only a warning.
     boolean losesLines =
-        Stream.of("conclave", AuditLog.LOGGER).anyMatch(name -> !isWritten(name, context));
+        Stream.of("conclave", AuditLog.LOGGER)
+            .filter(name -> context.getLogger(name).getEffectiveLevel() != Level.OFF)
+            .anyMatch(name -> !isWritten(name, context));
     List<Status> statuses = context.getStatusManager().getCopyOfStatusList();
+    context.getStatusManager().clear();
     if (!losesLines && statuses.stream().noneMatch(each -> each.getLevel() == Status.ERROR)) {
       return Optional.empty();
     }
@@ -68,8 +83,10 @@ final class ZooKeeperLogFile {
   private static void copyZooKeepersLogger(LoggerContext context) {
     Logger theirs = context.getLogger("org.apache.zookeeper");
     Logger ours = context.getLogger("conclave");
-    if (ours.getLevel() == null && !ours.iteratorForAppenders().hasNext()) {
+    if (ours.getLevel() == null) {
       ours.setLevel(theirs.getLevel());
+    }
+    if (!ours.iteratorForAppenders().hasNext()) {
       ours.setAdditive(theirs.isAdditive());
       theirs.iteratorForAppenders().forEachRemaining(ours::addAppender);
     }
