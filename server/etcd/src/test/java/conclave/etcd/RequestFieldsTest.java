@@ -10,10 +10,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import conclave.etcd.host.EtcdOptions;
 import conclave.etcd.wire.AlarmRequest;
-import conclave.etcd.wire.AuthRoleAddRequest;
-import conclave.etcd.wire.AuthRoleAddResponse;
-import conclave.etcd.wire.AuthRoleGetRequest;
-import conclave.etcd.wire.AuthRoleGetResponse;
 import conclave.etcd.wire.AuthRoleGrantPermissionRequest;
 import conclave.etcd.wire.Compare;
 import conclave.etcd.wire.MemberListRequest;
@@ -205,25 +201,6 @@ class RequestFieldsTest {
               .build());
       assertThat(watch.next().getCancelReason()).contains("invalid watch filter");
     }
-  }
-
-  @Test
-  void theRoleRootReportsAllKeys() throws Exception {
-    client.call(
-        "Auth/RoleAdd",
-        AuthRoleAddRequest.newBuilder().setName("root").build(),
-        AuthRoleAddResponse.getDefaultInstance());
-    AuthRoleGetResponse root =
-        client.call(
-            "Auth/RoleGet",
-            AuthRoleGetRequest.newBuilder().setRole("root").build(),
-            AuthRoleGetResponse.getDefaultInstance());
-    assertThat(root.getPermList())
-        .containsExactly(
-            Permission.newBuilder()
-                .setPermType(Permission.Type.READWRITE)
-                .setRangeEnd(ByteString.copyFrom(new byte[1]))
-                .build());
   }
 
   @Test

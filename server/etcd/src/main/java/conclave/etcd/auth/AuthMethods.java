@@ -46,7 +46,6 @@ import conclave.http.WorkerPool;
 import conclave.keyspace.Auth;
 import conclave.keyspace.AuthChange;
 import conclave.keyspace.AuthChange.Kind;
-import conclave.keyspace.KeyRange;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.KeyspaceService;
 import conclave.keyspace.Refusal;
@@ -77,11 +76,6 @@ public final class AuthMethods {
           "this server's FIPS module needs a password of at least "
               + Credentials.FIPS_PASSWORD_BYTES
               + " bytes");
-
-  /** What etcd reports for the role root, whatever that has been granted. */
-  private static final conclave.keyspace.Permission EVERYTHING =
-      new conclave.keyspace.Permission(
-          conclave.keyspace.Permission.Type.READWRITE, new KeyRange(new byte[0], new byte[] {0}));
 
   private final KeyspaceService service;
   private final Tokens tokens;
@@ -418,8 +412,7 @@ public final class AuthMethods {
           } else {
             AuthRoleGetResponse.Builder response =
                 AuthRoleGetResponse.newBuilder().setHeader(header);
-            (request.getRole().equals("root") ? List.of(EVERYTHING) : permissions)
-                .forEach(permission -> response.addPerm(WireValues.message(permission)));
+            permissions.forEach(permission -> response.addPerm(WireValues.message(permission)));
             replies.reply(response.build());
           }
         });
