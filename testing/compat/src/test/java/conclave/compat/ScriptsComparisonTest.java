@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.apache.zookeeper.ZKUtil;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.server.persistence.SnapStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -170,13 +171,27 @@ final class ScriptsComparisonTest {
         "cleanup",
         host -> {
           try (RawClient client = RawClient.connect(host.port)) {
-            while (snapshots(host) < 7) {
+            while (snapshots(host).size() < 8) {
               client.ok(new Request.SetData("/", new byte[1], -1));
             }
           }
-          // A snapshot that is still being written would be one more.
-          host.script("zkServer.sh", "restart").run().orFail();
-          Await.until("the server", () -> host.script("zkServer.sh", "status").succeeds());
+          // A snapshot that is being written, or was left unfinished, would be one more.
+          long pid = host.serverPid();
+          host.script("zkServer.sh", "stop").run().orFail();
+          Await.until(
+              "the end",
+              () ->
+                  !Command.of("pgrep", "-f", "QuorumPeerMain")
+                      .run()
+                      .out()
+                      .lines()
+                      .toList()
+                      .contains("" + pid));
+          for (Path snapshot : snapshots(host)) {
+            if (!SnapStream.isValidSnapshot(snapshot.toFile())) {
+              Files.delete(snapshot);
+            }
+          }
           List<String> seen = new ArrayList<>();
           Path data = host.home.resolve("data");
           seen.add("for cron's mail: " + host.script("zkCleanup.sh", "-n", 6).run().err());
@@ -187,15 +202,17 @@ final class ScriptsComparisonTest {
                   List.of("-n", 2),
                   List.of(host.home.resolve("none"), "-n", 3))) {
             seen.addAll(outcome(host.script("zkCleanup.sh", arguments)));
-            seen.add(snapshots(host) + " snapshots");
+            seen.add(snapshots(host).size() + " snapshots");
           }
+          host.script("zkServer.sh", "start").run().orFail();
+          Await.until("the server", () -> host.script("zkServer.sh", "status").succeeds());
           return seen;
         });
   }
 
-  private static long snapshots(ScriptHost host) throws Exception {
+  private static List<Path> snapshots(ScriptHost host) throws Exception {
     try (Stream<Path> files = Files.list(host.home.resolve("data/version-2"))) {
-      return files.filter(file -> file.toString().matches(".*/snapshot\\.\\p{XDigit}+")).count();
+      return files.filter(file -> file.toString().matches(".*/snapshot\\.\\p{XDigit}+")).toList();
     }
   }
 
