@@ -42,7 +42,7 @@ final class ScriptsComparisonTest {
   private static final Pattern SEARCHED =
       Pattern.compile(
           """
-          ^(.*/line:[^. ]*|Created .*|\\[.*]|/t.*[^.]|(data|acl)Version = .*|numChildren = .*|dataLength = .*|\
+          ^(.*/line:[^. ]*|Created .*|\\[.*]|/t/.*[^.]|(data|acl)Version = .*|numChildren = .*|dataLength = .*|\
           Node (does not exist|already exists|not empty): /t|Ephemerals cannot have children|\
           version No is not valid|Acl is not valid|Command not found|Sync is OK|\\d+$|\
           Output (quota|stat) for .*|quota for .* does not exist|Quota does not exist|\
