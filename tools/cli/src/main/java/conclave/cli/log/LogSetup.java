@@ -31,7 +31,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
           "conclave.client.ClientThread",
           "conclave.recipes.ContenderNode");
 
-  /** It logs credentials and data. Only a file that names this logger enables it. */
+  /** HttpClient logs credentials and data. Only a file that names this logger enables it. */
   private static final String HTTP_CLIENT = "org.apache.hc";
 
   static final String LEVEL_PROPERTY = "conclave.log.level";

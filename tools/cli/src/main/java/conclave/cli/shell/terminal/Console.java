@@ -28,7 +28,7 @@ public interface Console {
     print(whole.toString());
   }
 
-  /** Prints a message that is not part of the result: an error, a hint or a watch event. */
+  /** Prints a message that is not part of the result: an error or a hint. */
   void tell(String line);
 
   /** Prints a line of a watch's event, on any thread. */
