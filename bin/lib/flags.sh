@@ -235,6 +235,10 @@ add_client_flags() {
   [ "$command" != demo ] || unset CONCLAVE_PROFILE
   local work=$command
   [[ ! " $*" =~ ^\ (get|cat|console)(\ .*)?\ --from[\ =] ]] || work=history
+  # Without a limit from the operator, the heap of a replay follows the size of its tree; see HeapTrimmer.
+  if [[ ($work == history || $work == undo) && -z ${ZK_CLIENT_HEAP:-} && ! $asked =~ $collectors|$heap_sizes ]]; then
+    defaults+=(-Xmn32m -Dconclave.trimHeap=true)
+  fi
   case $work in
     # These may process whole trees, so they need the JVM's default heap size and both compilers.
     log | snapshot | purge | backup | history | undo | console | simulate) ;;
@@ -242,7 +246,9 @@ add_client_flags() {
     demo) by_default -XX:TieredStopAtLevel=1 'TieredCompilation|CompilationMode' ;;
     restore | recover) [ -n "${ZK_CLIENT_HEAP:-}" ] || add_heap_of_server ;;
     *)
-      by_default -XX:TieredStopAtLevel=1 'TieredCompilation|CompilationMode'
+      # Only the optimising compiler makes base64 and JSON of large values fast. It costs more than it saves elsewhere.
+      [[ $work == key && $subcommand =~ ^(import|export)$ ]] ||
+        by_default -XX:TieredStopAtLevel=1 'TieredCompilation|CompilationMode'
       by_default -XX:CompileThresholdScaling=10
       [ -n "${ZK_CLIENT_HEAP:-}" ] || by_default -Xmx256m "$heap_sizes"
       ;;

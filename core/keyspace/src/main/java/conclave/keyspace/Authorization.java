@@ -1,8 +1,6 @@
 package conclave.keyspace;
 
 import conclave.keyspace.Permission.Type;
-import java.util.HashSet;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,16 +9,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Authorization {
   private final Keyspace keyspace;
-  private final Auth auth;
-  private final String user;
+  private final Grants grants;
 
-  /** Leases whose keys the user may write. */
-  private final Set<Long> leases = new HashSet<>();
-
-  private Authorization(Keyspace keyspace, String user) {
+  private Authorization(Keyspace keyspace, Grants grants) {
     this.keyspace = keyspace;
-    this.auth = keyspace.auth();
-    this.user = user;
+    this.grants = grants;
   }
 
   /**
@@ -36,13 +29,13 @@ final class Authorization {
     if (user.isEmpty()) {
       return Refusal.EMPTY_USER;
     }
-    return new Authorization(keyspace, user).permits(request) ? null : Refusal.PERMISSION_DENIED;
+    Grants grants = auth.grantsOf(user);
+    return grants != null && new Authorization(keyspace, grants).permits(request)
+        ? null
+        : Refusal.PERMISSION_DENIED;
   }
 
   private boolean permits(Request request) {
-    if (auth.rolesOf(user) == null) {
-      return false;
-    }
     if (request instanceof Request.Operation operation) {
       return permits(operation);
     }
@@ -73,20 +66,11 @@ final class Authorization {
   }
 
   private boolean may(Type type, KeyRange range) {
-    return auth.permits(user, type, range);
+    return grants.cover(type, range);
   }
 
   /** Otherwise a user could delete keys of others by attaching a key to their lease. */
   private boolean mayWriteKeysOf(long lease) {
-    if (leases.contains(lease)) {
-      return true;
-    }
-    for (byte[] key : keyspace.keysOfLease(lease)) {
-      if (!may(Type.WRITE, KeyRange.of(key))) {
-        return false;
-      }
-    }
-    leases.add(lease);
-    return true;
+    return grants.coverAll(Type.WRITE, keyspace.keysOfLease(lease));
   }
 }

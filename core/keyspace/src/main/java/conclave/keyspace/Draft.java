@@ -87,6 +87,15 @@ final class Draft {
         .withStaged(isEmpty ? staged : null);
   }
 
+  /** Applies a committed change. */
+  void apply(Change change) {
+    if (change.effect() instanceof Effect.ChangeAuth users && !auth.isDigestDue()) {
+      auth = auth.with(users.change(), auth.digest() + change.digest() - base.digest());
+    } else {
+      apply(change.effect());
+    }
+  }
+
   void apply(Effect effect) {
     if (effect instanceof Effect.Write change) {
       change.writes().forEach(this::apply);
@@ -101,7 +110,7 @@ final class Draft {
     } else if (effect instanceof Effect.Advertise member) {
       cluster = cluster.with(member);
     } else if (effect instanceof Effect.ChangeAuth change) {
-      auth = auth.with(change.change());
+      auth = auth.with(change.change(), null);
     } else if (effect instanceof Effect.Import imported) {
       apply(imported.step());
     }

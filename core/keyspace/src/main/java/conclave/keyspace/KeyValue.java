@@ -71,12 +71,16 @@ public record KeyValue(
   }
 
   static long mix(long hash, byte[] bytes) {
-    long mixed = mix(hash, bytes.length);
+    return mix(hash, bytes, bytes.length);
+  }
+
+  static long mix(long hash, byte[] bytes, int length) {
+    long mixed = mix(hash, length);
     int i = 0;
-    for (; i + 8 <= bytes.length; i += 8) {
+    for (; i + 8 <= length; i += 8) {
       mixed = mix(mixed, BigEndian.getLong(bytes, i));
     }
-    for (; i < bytes.length; i++) {
+    for (; i < length; i++) {
       mixed = mix(mixed, bytes[i]);
     }
     return mixed;

@@ -217,7 +217,7 @@ public final class Keyspace {
   /** The same, and runs {@code step} for each key that a deletion handles. */
   public Keyspace apply(Change change, long timeMs, Runnable step) {
     Draft draft = new Draft(this, step);
-    draft.apply(change.effect());
+    draft.apply(change);
     Keyspace next = draft.finish(timeMs);
     if (next.revision != change.revision() || next.digest() != change.digest()) {
       throw new DivergedException(

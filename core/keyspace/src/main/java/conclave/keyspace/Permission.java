@@ -5,7 +5,6 @@ import conclave.protocol.JuteWriter;
 import conclave.protocol.MalformedRecordException;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.List;
 
 /** What a role may do with a range of keys. */
 public record Permission(Type type, KeyRange range) {
@@ -40,38 +39,5 @@ public record Permission(Type type, KeyRange range) {
 
   boolean isFor(KeyRange other) {
     return Arrays.equals(range.key(), other.key()) && Arrays.equals(range.end(), other.end());
-  }
-
-  /**
-   * Whether permissions together include a whole range.
-   *
-   * @param sorted {@link #BY_KEY}
-   */
-  static boolean cover(List<Permission> sorted, Type type, KeyRange wanted) {
-    byte[] next = wanted.key();
-    boolean isOpen = wanted.isOpen();
-    byte[] end = exclusiveEnd(wanted);
-    for (Permission permission : sorted) {
-      if (permission.type.includes(type)) {
-        if (Arrays.compareUnsigned(permission.range.key(), next) > 0) {
-          return false;
-        }
-        if (permission.range.isOpen()) {
-          return true;
-        }
-        byte[] to = exclusiveEnd(permission.range);
-        next = Arrays.compareUnsigned(to, next) > 0 ? to : next;
-        if (!isOpen && Arrays.compareUnsigned(next, end) >= 0) {
-          return true;
-        }
-      }
-    }
-    return false;
-  }
-
-  /** The first key after a range that isn't open; at least the one after its first key. */
-  private static byte[] exclusiveEnd(KeyRange range) {
-    byte[] afterFirst = Arrays.copyOf(range.key(), range.key().length + 1);
-    return Arrays.compareUnsigned(range.end(), afterFirst) > 0 ? range.end() : afterFirst;
   }
 }

@@ -1,14 +1,19 @@
 package conclave.keyspace;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
+import conclave.harness.CpuTime;
 import conclave.keyspace.AuthChange.Kind;
 import conclave.keyspace.Permission.Type;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -115,10 +120,10 @@ class AuthTest {
   /** etcd has taken a permission for one key for one of all later keys. */
   @Test
   void rangeToTheEndNeedsAPermissionToTheEnd() {
-    assertThat(keyspace.auth().permits("alice", Type.READ, range("k2", "\0"))).isFalse();
+    assertThat(keyspace.auth().grantsOf("alice").cover(Type.READ, range("k2", "\0"))).isFalse();
     grant(Type.READ, "k2", "\0");
-    assertThat(keyspace.auth().permits("alice", Type.READ, range("k2", "\0"))).isTrue();
-    assertThat(keyspace.auth().permits("alice", Type.READ, range("k1", "\0"))).isFalse();
+    assertThat(keyspace.auth().grantsOf("alice").cover(Type.READ, range("k2", "\0"))).isTrue();
+    assertThat(keyspace.auth().grantsOf("alice").cover(Type.READ, range("k1", "\0"))).isFalse();
   }
 
   /** Several permissions may cover a range together. */
@@ -140,13 +145,26 @@ class AuthTest {
                 || permissions.stream()
                     .anyMatch(each -> each.type() != Type.WRITE && each.range().contains(key));
       }
-      boolean actual = Permission.cover(permissions, Type.READ, wanted);
+      Grants grants = inTwoRoles(permissions, random);
+      List<byte[]> some = KEYS.stream().filter(key -> random.nextInt(6) == 0).toList();
+      assertThat(grants.coverAll(Type.READ, some))
+          .isEqualTo(some.stream().allMatch(key -> grants.cover(Type.READ, KeyRange.of(key))));
+      boolean actual = grants.cover(Type.READ, wanted);
+      assertThat(actual).isEqualTo(new Grants(List.of(permissions)).cover(Type.READ, wanted));
       if (actual) {
         covered++;
         assertThat(expected).as("%s in %s", wanted, permissions).isTrue();
       }
     }
     assertThat(covered).isGreaterThan(1_000);
+  }
+
+  private static Grants inTwoRoles(List<Permission> permissions, Random random) {
+    return new Grants(
+        List.copyOf(
+            permissions.stream()
+                .collect(Collectors.partitioningBy(each -> random.nextBoolean()))
+                .values()));
   }
 
   private static final List<byte[]> KEYS = new ArrayList<>();
@@ -171,5 +189,84 @@ class AuthTest {
                 ? new byte[0]
                 : new byte[] {(byte) ('a' + first + 1 + random.nextInt(5 - first))};
     return new KeyRange(key, end);
+  }
+
+  @Test
+  void aPutDoesNotCheckEachKeyOfItsLease() throws Exception {
+    grant(Type.WRITE, "leased/", "leased0");
+    assertThat(CpuTime.ratio(() -> putOnOneLease(10_000), () -> putOnOneLease(1_000)))
+        .isLessThan(25);
+  }
+
+  private void putOnOneLease(int keys) {
+    alice(new Request.LeaseGrant(5, 100));
+    for (int i = 0; i < keys; i++) {
+      assertThat(alice(new Request.Put(bytes("leased/" + i), bytes(""), 5, false, false, false)))
+          .isInstanceOf(Reply.Put.class);
+    }
+    assertThat(alice(new Request.LeaseRevoke(5))).isInstanceOf(Reply.Done.class);
+  }
+
+  @Test
+  void aReplayOfChangesTakesLinearTime() throws Exception {
+    Keyspace start = keyspace;
+    List<Change> log = new ArrayList<>();
+    for (int i = 0; i < 1_000; i++) {
+      AuthChange role = AuthChange.of(Kind.ADD_ROLE, "", i + "r".repeat(2_000));
+      Evaluation added =
+          keyspace.evaluate(
+              new Request.As("root", new Request.ChangeAuth(role)), Limits.DEFAULT, 1);
+      log.add(added.change());
+      keyspace = added.next();
+    }
+    long digest = Images.reload(keyspace).digest();
+    assertThat(allocatedByReplay(start, log))
+        .isLessThan(20 * allocatedByReplay(start, log.subList(0, 100)));
+    allocatedByReplay(start, log);
+    assertThat(Images.reload(keyspace).digest()).isEqualTo(digest);
+  }
+
+  private long allocatedByReplay(Keyspace start, List<Change> log) {
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    keyspace = start;
+    log.forEach(change -> keyspace = keyspace.apply(change, 1));
+    return threads.getCurrentThreadAllocatedBytes() - before;
+  }
+
+  @Test
+  void aMemberWithManyOtherRolesStillNoticesThat() {
+    change(AuthChange.of(Kind.ADD_ROLE, "", "r".repeat(500_000)));
+    Keyspace common = keyspace;
+    change(AuthChange.of(Kind.ADD_ROLE, "", "other"));
+    Keyspace[] member = {keyspace};
+    keyspace = common;
+    change(AuthChange.of(Kind.ADD_ROLE, "", "right"));
+    assertThatThrownBy(
+            () -> {
+              for (int i = 0; i < 10; i++) {
+                var add = new Request.ChangeAuth(AuthChange.of(Kind.ADD_ROLE, "", "r" + i));
+                Evaluation next = keyspace.evaluate(new Request.As("root", add), Limits.DEFAULT, 1);
+                keyspace = next.next();
+                member[0] = member[0].apply(next.change(), 1);
+              }
+            })
+        .isInstanceOf(DivergedException.class);
+  }
+
+  @Test
+  void theSizeCountsNamesAndIsThatAfterARestart() {
+    long before = keyspace.sizeBytes();
+    String name = "n".repeat(10_000);
+    change(AuthChange.withSecret(Kind.ADD_USER, name, new byte[1]));
+    change(AuthChange.of(Kind.ADD_ROLE, "", name));
+    change(AuthChange.of(Kind.GRANT_ROLE, name, name));
+    change(AuthChange.of(Kind.GRANT_ROLE, "alice", name));
+    assertThat(keyspace.sizeBytes())
+        .isGreaterThan(before + 4 * name.length())
+        .isEqualTo(Images.reload(keyspace).sizeBytes());
+    change(AuthChange.of(Kind.DELETE_ROLE, "", name));
+    change(AuthChange.of(Kind.DELETE_USER, name, ""));
+    assertThat(keyspace.sizeBytes()).isEqualTo(before);
   }
 }

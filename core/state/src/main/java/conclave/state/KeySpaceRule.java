@@ -1,5 +1,6 @@
 package conclave.state;
 
+import conclave.keyspace.Auth;
 import conclave.keyspace.Effect;
 import conclave.keyspace.KeyWrite;
 import conclave.keyspace.Keyspace;
@@ -32,6 +33,11 @@ record KeySpaceRule(
     // Of several writes, one may free what another adds to another tenant.
     if (!grows && writes.size() < 2) {
       return Verdict.FITS;
+    }
+    if (effect instanceof Effect.ChangeAuth && next.auth().sizeBytes() > Auth.MAX_BYTES) {
+      notices.keysRefused(
+          "bytes of etcd's users and roles", next.auth().sizeBytes(), Auth.MAX_BYTES);
+      return Verdict.REFUSED;
     }
     Set<@Nullable String> owners = new LinkedHashSet<>();
     for (KeyWrite write : tenants.all().isEmpty() ? List.<KeyWrite>of() : writes) {

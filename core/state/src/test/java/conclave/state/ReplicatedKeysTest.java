@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.keyspace.AuthChange;
 import conclave.keyspace.KeyRange;
 import conclave.keyspace.KeyValue;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.Limits;
 import conclave.keyspace.Reply;
+import conclave.keyspace.Request.ChangeAuth;
 import conclave.keyspace.Request.Put;
 import conclave.keyspace.Request.Range;
 import conclave.protocol.Acl;
@@ -184,5 +186,25 @@ class ReplicatedKeysTest {
     assertThat(restored.keys().isConsistent()).isTrue();
     assertThat(restored.keys().keyspace().digest())
         .isEqualTo(leader.state.keys().keyspace().digest());
+  }
+
+  @Test
+  void usersAndRolesStayWithinOneItemOfASnapshot() {
+    int roles = 0;
+    while (addLargeRole(roles) instanceof Reply.Done) {
+      assertThat(++roles * 500_000).isLessThan(Limits.MAX_TXN_BYTES);
+    }
+    assertThat(roles).isGreaterThan(20);
+    assertThat(leader.state.keys().keyspace().hasSpaceAlarm()).isFalse();
+    assertThat(put(leader, "a", "1").reply()).isInstanceOf(Reply.Put.class);
+  }
+
+  private Reply addLargeRole(int number) {
+    var request =
+        new ChangeAuth(AuthChange.of(AuthChange.Kind.ADD_ROLE, "", number + "r".repeat(500_000)));
+    ReplicatedKeys keys = leader.state.keys();
+    var prepared = keys.prepare(request, keys.limits(), SERVER, ++leader.zxid, ++leader.timeMs);
+    leader.apply(prepared.txn());
+    return prepared.reply();
   }
 }

@@ -9,6 +9,7 @@ import conclave.client.Watched;
 import conclave.protocol.Paths;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -148,7 +149,7 @@ public final class DoubleBarrier {
   }
 
   static List<String> membersOf(List<String> children) {
-    return children.stream().filter(child -> !child.equals(READY)).sorted().toList();
+    return children.stream().filter(child -> !child.equals(READY)).toList();
   }
 
   /**
@@ -255,7 +256,7 @@ public final class DoubleBarrier {
                     }
                   });
             } else if (waits) {
-              awaitEndOf(there.get(0), round);
+              awaitEndOf(Collections.min(there), round);
             } else {
               failed(new SetbackException(Setback.WOULD_WAIT));
             }

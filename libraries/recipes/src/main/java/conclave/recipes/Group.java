@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -64,6 +65,7 @@ public final class Group implements AutoCloseable {
   private final ConclaveClient client;
   private final String path;
   private final Cache cache;
+  private final NavigableMap<String, Member> members = new ConcurrentSkipListMap<>();
   private final List<Consumer<Event>> listeners = new CopyOnWriteArrayList<>();
 
   /** Futures of {@link #when}, each with the task that checks its condition. */
@@ -100,25 +102,19 @@ public final class Group implements AutoCloseable {
 
   /** All members by id, as a copy. */
   public NavigableMap<String, Member> members() {
-    NavigableMap<String, Member> members = new TreeMap<>();
-    cache
-        .nodes()
-        .forEach((at, node) -> {
-          if (!at.equals(path)) {
-            Member member = memberOf(at, node);
-            members.put(member.id(), member);
-          }
-        });
-    return Collections.unmodifiableNavigableMap(members);
+    // TreeMap's own copy of a sorted map relies on a size that another thread may change.
+    NavigableMap<String, Member> copy = new TreeMap<>();
+    members.forEach(copy::put);
+    return Collections.unmodifiableNavigableMap(copy);
   }
 
   public Optional<Member> member(String id) {
-    return Optional.ofNullable(members().get(id));
+    return Optional.ofNullable(members.get(id));
   }
 
   /** The member that joined first. All clients that see the same members agree on it. */
   public Optional<Member> eldest() {
-    return members().values().stream().min(Comparator.comparingLong(Member::token));
+    return members.values().stream().min(Comparator.comparingLong(Member::token));
   }
 
   /** Reports all current members as joined, and then every change. */
@@ -126,7 +122,7 @@ public final class Group implements AutoCloseable {
     client
         .executor()
         .execute(() -> {
-          members().values().forEach(member -> UserCode.notify(listener, new Joined(member)));
+          members.values().forEach(member -> UserCode.notify(listener, new Joined(member)));
           listeners.add(listener);
         });
     return () -> listeners.remove(listener);
@@ -143,7 +139,7 @@ public final class Group implements AutoCloseable {
           if (!met.isDone()) {
             UserCode.run(
                 () -> {
-                  if (wanted.test(members())) {
+                  if (wanted.test(Collections.unmodifiableNavigableMap(members))) {
                     met.complete(null);
                   }
                 },
@@ -186,7 +182,10 @@ public final class Group implements AutoCloseable {
     if (change.path().equals(path)) {
       return;
     }
-    for (Event event : eventsOf(change.path(), change.before(), change.now())) {
+    Node now = change.now();
+    members.compute(
+        Paths.name(change.path()), (id, old) -> now == null ? null : memberOf(change.path(), now));
+    for (Event event : eventsOf(change.path(), change.before(), now)) {
       listeners.forEach(listener -> UserCode.notify(listener, event));
     }
     waiting.values().forEach(Runnable::run);

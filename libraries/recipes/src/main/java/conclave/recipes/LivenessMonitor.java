@@ -11,10 +11,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -71,9 +73,13 @@ public final class LivenessMonitor implements AutoCloseable {
 
   private final ConclaveClient client;
   private final Group group;
-  private final List<String> expected;
+  private final Set<String> expected;
   private final Clock clock;
   private final Map<String, History> histories = new TreeMap<>();
+
+  /** The unexpected members that have left, in that order. */
+  private final SequencedSet<String> departed = new LinkedHashSet<>();
+
   private final List<Consumer<Status>> listeners = new CopyOnWriteArrayList<>();
 
   private @Nullable Registration session;
@@ -90,7 +96,7 @@ public final class LivenessMonitor implements AutoCloseable {
   LivenessMonitor(ConclaveClient client, String path, Collection<String> expected, Clock clock) {
     this.client = client;
     this.group = new Group(client, path);
-    this.expected = List.copyOf(expected);
+    this.expected = Set.copyOf(expected);
     this.clock = clock;
     Instant now = clock.instant();
     this.expected.forEach(id -> histories.put(id, new History(now)));
@@ -179,7 +185,7 @@ public final class LivenessMonitor implements AutoCloseable {
         return;
       }
       status = statusOf(id, history);
-      forgetUnexpected();
+      forgetUnexpected(id, history);
     }
     listeners.forEach(listener -> UserCode.notify(listener, status));
   }
@@ -187,17 +193,14 @@ public final class LivenessMonitor implements AutoCloseable {
   /**
    * Members may have another id at each start, so only the latest that have left are remembered.
    */
-  private void forgetUnexpected() {
-    List<String> strangers =
-        histories.entrySet().stream()
-            .filter(entry -> !expected.contains(entry.getKey()))
-            .filter(entry -> entry.getValue().state == State.ABSENT)
-            .sorted(Comparator.comparing(entry -> entry.getValue().since))
-            .map(Map.Entry::getKey)
-            .toList();
-    histories
-        .keySet()
-        .removeAll(strangers.subList(0, Math.max(0, strangers.size() - MAX_UNEXPECTED)));
+  private void forgetUnexpected(String id, History changed) {
+    departed.remove(id);
+    if (changed.state == State.ABSENT && !expected.contains(id)) {
+      departed.add(id);
+    }
+    if (departed.size() > MAX_UNEXPECTED) {
+      histories.remove(departed.removeFirst());
+    }
   }
 
   private synchronized void sessionChanged(SessionEvent news) {

@@ -6,15 +6,19 @@ import conclave.client.Node;
 import conclave.client.Registration;
 import conclave.client.UserCode;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,30 +38,56 @@ public final class ServiceProvider implements AutoCloseable {
   private final Cache cache;
   private final Map<String, Long> downSinceNanos = new ConcurrentHashMap<>();
   private final List<Consumer<List<ServiceInstance>>> listeners = new CopyOnWriteArrayList<>();
-  private volatile List<ServiceInstance> instances = List.of();
+  private final Executor clientThread;
+
+  /** The enabled providers by path. */
+  private final SortedMap<String, ServiceInstance> enabled = new TreeMap<>();
+
+  /** The values of {@link #enabled}; null after a change, until a caller needs them. */
+  private @Nullable List<ServiceInstance> instances;
+
+  /** Confined to the client's thread. */
+  private boolean isLoaded;
 
   ServiceProvider(ConclaveClient client, String path, Strategy strategy, LongSupplier clock) {
     this.path = path;
     this.strategy = strategy;
     this.clock = clock;
     this.cache = client.cache(path, Cache.Depth.CHILDREN);
-    cache.onChange(change -> refresh());
+    this.clientThread = client.executor();
+    cache.onChange(this::changed);
   }
 
   /** Completes when the providers are known. */
   public CompletableFuture<ServiceProvider> start() {
-    return cache.start().thenApply(loaded -> this);
+    return cache.start().thenApplyAsync(loaded -> loaded(), clientThread);
+  }
+
+  private ServiceProvider loaded() {
+    if (!isLoaded && !instances().isEmpty()) {
+      notifyListeners();
+    }
+    isLoaded = true;
+    return this;
   }
 
   /** All registered and enabled providers, by id. */
   public List<ServiceInstance> instances() {
-    return instances;
+    synchronized (enabled) {
+      if (instances == null) {
+        instances = List.copyOf(enabled.values());
+      }
+      return instances;
+    }
   }
 
   /** The provider for the next call; empty when there is none. */
   public Optional<ServiceInstance> next() {
-    List<ServiceInstance> all = instances;
-    List<ServiceInstance> well = all.stream().filter(instance -> !isDown(instance.id())).toList();
+    List<ServiceInstance> all = instances();
+    List<ServiceInstance> well =
+        downSinceNanos.isEmpty()
+            ? all
+            : all.stream().filter(instance -> !isDown(instance.id())).toList();
     // If all have failed, it is better to try one than to give up.
     return strategy.choose(well.isEmpty() ? all : well);
   }
@@ -65,13 +95,13 @@ public final class ServiceProvider implements AutoCloseable {
   /** Reports that a call to this provider has failed. It receives no work for half a minute. */
   public void failed(ServiceInstance instance) {
     downSinceNanos.put(instance.id(), clock.getAsLong());
-    if (instances.stream().noneMatch(known -> known.id().equals(instance.id()))) {
+    if (instances().stream().noneMatch(known -> known.id().equals(instance.id()))) {
       // It has left, so no later change of the list removes the entry.
       downSinceNanos.remove(instance.id());
     }
   }
 
-  /** Reports the providers after every change. */
+  /** Reports the providers when they are known, and after every change. */
   public Registration onChange(Consumer<List<ServiceInstance>> listener) {
     listeners.add(listener);
     return () -> listeners.remove(listener);
@@ -91,22 +121,32 @@ public final class ServiceProvider implements AutoCloseable {
     return since != null;
   }
 
-  private void refresh() {
-    List<ServiceInstance> found = new ArrayList<>();
-    cache
-        .nodes()
-        .forEach((at, node) -> {
-          if (!at.equals(path)) {
-            read(at, node).filter(ServiceInstance::enabled).ifPresent(found::add);
-          }
-        });
-    if (!found.equals(instances)) {
-      instances = List.copyOf(found);
-      downSinceNanos
-          .keySet()
-          .removeIf(id -> found.stream().noneMatch(instance -> instance.id().equals(id)));
-      listeners.forEach(listener -> UserCode.notify(listener, instances));
+  private void changed(Cache.Change change) {
+    String at = change.path();
+    if (at.equals(path)) {
+      return;
     }
+    Node node = change.now();
+    ServiceInstance now =
+        node == null ? null : read(at, node).filter(ServiceInstance::enabled).orElse(null);
+    ServiceInstance before;
+    synchronized (enabled) {
+      before = now == null ? enabled.remove(at) : enabled.put(at, now);
+      if (Objects.equals(before, now)) {
+        return;
+      }
+      instances = null;
+    }
+    if (before != null && (now == null || !now.id().equals(before.id()))) {
+      downSinceNanos.remove(before.id());
+    }
+    if (isLoaded) {
+      notifyListeners();
+    }
+  }
+
+  private void notifyListeners() {
+    listeners.forEach(listener -> UserCode.notify(listener, instances()));
   }
 
   private static Optional<ServiceInstance> read(String at, Node node) {

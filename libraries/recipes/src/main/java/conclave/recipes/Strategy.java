@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Chooses among the providers of a service. An object serves one consumer. Thread-safe. */
@@ -62,7 +63,9 @@ public interface Strategy {
 
       @Override
       public synchronized Optional<ServiceInstance> choose(List<ServiceInstance> instances) {
-        credit.keySet().removeIf(id -> instances.stream().noneMatch(i -> i.id().equals(id)));
+        credit
+            .keySet()
+            .retainAll(instances.stream().map(ServiceInstance::id).collect(Collectors.toSet()));
         boolean allZero = instances.stream().allMatch(instance -> instance.weight() == 0);
         long total = 0;
         for (ServiceInstance instance : instances) {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -14,15 +15,52 @@ import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 /**
  * Reads the text that users save or upload: UTF-8, or the encoding that a byte-order mark names.
  * The mark is skipped. A byte that can't be decoded causes a {@link CharacterCodingException} whose
- * message names the line. This class is not for {@code zoo.cfg}, which is ISO 8859-1.
+ * message names the line.
  */
 public final class TextFiles {
+  /** The limit for a file of settings, certificates or secrets. */
+  public static final int MAX_BYTES = 16 << 20;
+
+  /** Callers that print a failure with its type print this one as a plain clause. */
+  private static final class TooLargeException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    TooLargeException(Path file) {
+      super(file + " is too large: such a file may have at most " + (MAX_BYTES >> 20) + " MiB");
+    }
+
+    @Override
+    public String toString() {
+      return String.valueOf(getMessage());
+    }
+  }
+
   private TextFiles() {}
+
+  /**
+   * Returns the content of a file of settings, certificates or secrets.
+   *
+   * @throws IOException also for more than {@link #MAX_BYTES}
+   */
+  public static byte[] bytes(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+      if (bytes.length > MAX_BYTES) {
+        throw new TooLargeException(file);
+      }
+      return bytes;
+    }
+  }
+
+  /** Returns the {@link #bytes} of a file as ISO 8859-1, in which every byte is valid. */
+  public static String latin1(Path file) throws IOException {
+    return new String(bytes(file), StandardCharsets.ISO_8859_1);
+  }
 
   /** Returns a file's text. The message for an undecodable byte begins with the file's name. */
   public static String read(Path file) throws IOException {
     try {
-      return decode(Files.readAllBytes(file));
+      return decode(bytes(file));
     } catch (CharacterCodingException e) {
       throw new NotTextException(file + ": " + e.getMessage());
     }

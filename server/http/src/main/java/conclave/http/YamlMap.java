@@ -4,7 +4,6 @@ import conclave.protocol.DurationText;
 import conclave.protocol.FileText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,7 +15,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.common.ScalarStyle;
-import org.snakeyaml.engine.v2.composer.Composer;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
@@ -24,8 +22,6 @@ import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.NodeTuple;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
-import org.snakeyaml.engine.v2.parser.ParserImpl;
-import org.snakeyaml.engine.v2.scanner.StreamReader;
 
 /**
  * A mapping of a YAML file, read key by key. Errors name the file, the line and the key. {@link
@@ -86,8 +82,7 @@ public final class YamlMap {
     LoadSettings settings = LoadSettings.builder().build();
     try {
       List<Node> documents = new ArrayList<>();
-      new Composer(settings, new ParserImpl(settings, new StreamReader(settings, text)))
-          .forEachRemaining(documents::add);
+      new YamlComposer(settings, text).forEachRemaining(documents::add);
       // Templates often leave a last "---".
       documents.removeIf(each -> each instanceof ScalarNode only && only.getValue().isEmpty());
       if (documents.isEmpty()) {
@@ -107,7 +102,8 @@ public final class YamlMap {
               : e.getProblem();
       throw new InvalidException(file + line + " is not YAML: " + problem + "." + cause, e);
     } catch (YamlEngineException e) {
-      throw new InvalidException(file + " is not YAML: " + e.getMessage() + "." + cause, e);
+      throw new InvalidException(
+          file + " can't be read as YAML: " + e.getMessage() + "." + cause, e);
     } catch (InvalidException e) {
       throw cause.isEmpty() ? e : new InvalidException(e.text() + cause, e);
     }
@@ -115,7 +111,7 @@ public final class YamlMap {
 
   private static String textOf(Path file) throws InvalidException {
     try {
-      return TextFiles.decode(Files.readAllBytes(file));
+      return TextFiles.decode(TextFiles.bytes(file));
     } catch (NoSuchFileException e) {
       throw new InvalidException("There is no file " + file + ".", e);
     } catch (IOException e) {

@@ -3,6 +3,7 @@ package conclave.server;
 import conclave.http.HttpLimits;
 import conclave.http.HttpPort;
 import conclave.http.Routes;
+import conclave.http.TextFiles;
 import conclave.server.admin.FourLetterWords;
 import conclave.server.admin.ServerView;
 import conclave.server.auth.ClientTls;
@@ -27,8 +28,6 @@ import io.netty.bootstrap.ServerBootstrap;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -195,7 +194,7 @@ final class HttpPorts implements AutoCloseable {
   }
 
   private static @Nullable String textOf(@Nullable Path file) throws IOException {
-    return file == null ? null : Files.readString(file, StandardCharsets.ISO_8859_1);
+    return file == null ? null : TextFiles.latin1(file);
   }
 
   /** Null without TLS. For any thread. */

@@ -43,6 +43,7 @@ public final class Main {
     // Libraries format numbers and dates, and change the case of names, by the default locale.
     Locale.setDefault(Locale.ROOT);
     NameCache.shorten();
+    HeapTrimmer.startIfWanted();
     int code = ExitCode.REFUSED;
     try {
       UndecodedText.refuse(args, Invocation.of(args).command());

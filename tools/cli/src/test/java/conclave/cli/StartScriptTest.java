@@ -553,6 +553,14 @@ class StartScriptTest {
   }
 
   @Test
+  void replaysTrimTheirHeapUnlessItHasALimit() throws Exception {
+    assertThat(call(Map.of(), "undo", "/a").arguments())
+        .contains("-Xmn32m", "-Dconclave.trimHeap=true");
+    assertThat(call(Map.of("ZK_CLIENT_HEAP", "24"), "history", "/a").arguments())
+        .doesNotContain("-Xmn32m");
+  }
+
+  @Test
   void zoocfgdirSelectsTheConfigurationDirectory() throws Exception {
     Path conf = Files.createDirectories(home.resolve("conf"));
     Files.writeString(conf.resolve("zoo.cfg"), "");

@@ -210,12 +210,15 @@ class UndoCommandTest {
   @Test
   void aMomentInsideARecursiveDeletionIsPointedOut() {
     create("/r", "/r/a", "/r/b");
+    String before = moment();
     client.delete("/r/a").join();
     client.delete("/r/b").join();
     String moment = moment();
     client.delete("/r").join();
     run(0, "undo", "/r", "--to", moment, "--dry-run", SERVER.connectString());
     assertThat(captured.err()).contains("recursive deletion");
+    run(0, "undo", "/r", "--to", before, "--dry-run", SERVER.connectString());
+    assertThat(captured.err()).doesNotContain("recursive deletion");
   }
 
   @Test

@@ -1,8 +1,10 @@
 package conclave.history;
 
+import conclave.admin.subtree.Memory;
 import conclave.keyspace.Event;
 import conclave.keyspace.EventBatch;
 import conclave.keyspace.KeyRange;
+import conclave.keyspace.KeyValue;
 import conclave.keyspace.Keyspace;
 import conclave.protocol.Acl;
 import conclave.protocol.LoggedTxn;
@@ -20,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the changes of znodes or keys in an archive, oldest first. */
 public final class Changes {
+  private static final int CHANGE_BYTES = 256;
+
   private Changes() {}
 
   /** How a znode has changed. */
@@ -41,6 +45,27 @@ public final class Changes {
 
   /** A change of a znode. */
   public record OfZnode(Operation operation, String path, Content before, Content after) {}
+
+  /** Estimates the memory of a change. */
+  public static long bytesOf(OfZnode change) {
+    return CHANGE_BYTES + change.path.length() + bytesOf(change.before) + bytesOf(change.after);
+  }
+
+  /** Estimates the memory of a change. */
+  public static long bytesOf(Event event) {
+    KeyValue previous = event.previous();
+    return CHANGE_BYTES
+        + Keyspace.sizeBytes(event.kv())
+        + (previous == null ? 0 : Keyspace.sizeBytes(previous));
+  }
+
+  private static long bytesOf(Content content) {
+    long bytes = content.data == null ? 0 : content.data.length;
+    for (Acl entry : content.acl) {
+      bytes += Memory.bytesOf(entry.id().id());
+    }
+    return bytes;
+  }
 
   /** Receives changes. */
   public interface Listener<T> {

@@ -72,7 +72,9 @@ public final class KeyUndo {
         true,
         each -> {
           admit.accept(each);
-          live.put(each.key(), each);
+          // The files have most values, too, and one copy is enough.
+          KeyValue known = latest.get(each.key());
+          live.put(each.key(), each.equals(known) ? known : each);
           return true;
         });
     Map<byte[], KeyValue> logged = force ? live : byKey(keysIn(latest, range));

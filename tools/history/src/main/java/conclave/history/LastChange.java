@@ -1,7 +1,7 @@
 package conclave.history;
 
-import conclave.admin.subtree.Memory;
 import conclave.admin.subtree.TreePaths;
+import conclave.history.RecursiveDeletions.Deletion;
 import conclave.keyspace.Event;
 import conclave.keyspace.KeyRange;
 import conclave.keyspace.KeyValue;
@@ -27,7 +27,7 @@ public record LastChange<T>(TxnHeader header, T change, long firstZxid) {
   /** Leaves out ephemerals, which an undo doesn't touch, and what the servers write themselves. */
   public static Optional<LastChange<Changes.OfZnode>> ofSubtree(Archive archive, String top)
       throws HistoryException {
-    RecursiveDeletions deletions = new RecursiveDeletions(Memory.UNLIMITED);
+    DeletionDetector deletions = new DeletionDetector();
     Set<String> ephemerals = new HashSet<>();
     AtomicReference<LastChange<Changes.OfZnode>> last = new AtomicReference<>();
     Changes.ofZnodes(
@@ -36,18 +36,13 @@ public record LastChange<T>(TxnHeader header, T change, long firstZxid) {
             TreePaths.contains(top, path)
                 && !(top.equals(Paths.ROOT) && TreePaths.contains(Paths.ZOOKEEPER, path)),
         (header, change) -> {
-          deletions.add(header, change);
+          long firstZxid =
+              deletions.add(header, change).map(Deletion::firstZxid).orElse(header.zxid());
           if (!isOfEphemeral(change, ephemerals) && header.clientId() != 0) {
-            last.set(new LastChange<>(header, change, header.zxid()));
+            last.set(new LastChange<>(header, change, firstZxid));
           }
         });
-    return Optional.ofNullable(last.get())
-        .map(found ->
-            deletions
-                .including(found.header, found.change.path())
-                .filter(deletion -> found.change.operation() == Changes.Operation.DELETE)
-                .map(all -> new LastChange<>(found.header, found.change, all.firstZxid()))
-                .orElse(found));
+    return Optional.ofNullable(last.get());
   }
 
   /** Also updates the set of ephemerals that exist. */

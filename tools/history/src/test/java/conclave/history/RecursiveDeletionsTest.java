@@ -34,9 +34,6 @@ class RecursiveDeletionsTest {
     assertThat(deletions.including(leaf, "/a/b/c")).contains(new Deletion("/a", 1, 1, 5));
     assertThat(deletions.including(foreign, "/a/x")).isEmpty();
     assertThat(deletions.including(elsewhere, "/ab")).isEmpty();
-    assertThat(deletions.warningAt(4)).get().asString().contains("before 0x1");
-    assertThat(deletions.warningAt(0)).isEmpty();
-    assertThat(deletions.warningAt(5)).isEmpty();
   }
 
   @Test

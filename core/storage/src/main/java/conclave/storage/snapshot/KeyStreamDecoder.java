@@ -43,6 +43,7 @@ public final class KeyStreamDecoder {
   private int needed = KeyStreamFormat.HEADER_LENGTH;
 
   private long zxid;
+  private boolean isFirstPiece = true;
 
   /**
    * @param maxItemBytes limit for a key and its value
@@ -116,7 +117,10 @@ public final class KeyStreamDecoder {
       }
       case LENGTH -> {
         int length = BigEndian.getInt(buffer, 0);
-        if (length < 0 || length > (long) maxItemBytes + 2 * KeyStreamFormat.PIECE_BYTES) {
+        // The first piece has all users and roles, whose stored size has no limit.
+        long mostBytes = isFirstPiece ? ANY_ITEM_BYTES : maxItemBytes;
+        isFirstPiece = false;
+        if (length < 0 || length > mostBytes + 2 * KeyStreamFormat.PIECE_BYTES) {
           throw new MalformedRecordException("length of piece=" + length);
         }
         crc.update(buffer, 0, Integer.BYTES);

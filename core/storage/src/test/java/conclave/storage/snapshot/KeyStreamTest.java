@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import conclave.keyspace.AuthChange;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.Limits;
 import conclave.keyspace.Request;
@@ -107,5 +108,14 @@ class KeyStreamTest {
     byte[] stream = stream(keyspace(12, 20));
     stream[KeyStreamFormat.HEADER_LENGTH] = 0x7f;
     assertThatThrownBy(() -> decode(stream, 1 << 20)).hasMessageContaining("length of piece");
+  }
+
+  @Test
+  void usersAndRolesOfAnySizeLoad() {
+    Request role =
+        new Request.ChangeAuth(
+            AuthChange.of(AuthChange.Kind.ADD_ROLE, "", "r".repeat(2 * MAX_ITEM)));
+    Keyspace keyspace = keyspace(10, 10).evaluate(role, Limits.DEFAULT, 1).next();
+    assertThat(decode(stream(keyspace), 1 << 20).auth().roles()).hasSize(1);
   }
 }

@@ -2,6 +2,7 @@ package conclave.report.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,7 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 import tools.jackson.core.util.DefaultIndenter;
 import tools.jackson.core.util.DefaultPrettyPrinter;
+import tools.jackson.core.util.JsonParserDelegate;
 import tools.jackson.core.util.Separators;
 import tools.jackson.jr.ob.JSON;
 
@@ -69,7 +72,22 @@ public final class Json {
   private static final Pattern EXPECTED =
       Pattern.compile("\\b(?:was expecting|expected) (\\w[\\w -]*\\w)");
 
+  /** The objects of a parsed value. */
+  private static final int VALUE_BYTES = 120;
+
+  /** The limit of {@link #stream} for an item and the members together. */
+  private static final int MOST_TOKENS = 1_000_000;
+
   private Json() {}
+
+  /** Estimates the memory that parsing adds to the text's length, from its commas and brackets. */
+  public static long bytesOfValues(byte[] json, int length) {
+    long values = 0;
+    for (int i = 0; i < length; i++) {
+      values += json[i] == ',' || json[i] == '{' || json[i] == '[' ? 1 : 0;
+    }
+    return VALUE_BYTES * values;
+  }
 
   /** Writes a value in one line. */
   public static String line(@Nullable Object value) {
@@ -78,7 +96,10 @@ public final class Json {
 
   /** Writes a value in one line of UTF-8, in which half a surrogate pair is an escape. */
   public static byte[] bytes(@Nullable Object value) {
-    return JR.asBytes(value);
+    // JR.asBytes doesn't return its buffers to the pool, which costs 16 KB for each call.
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    JR.write(value, out);
+    return out.toByteArray();
   }
 
   /** Writes a value with a line for each member and item, indented. */
@@ -141,6 +162,8 @@ public final class Json {
    *     all later ones
    * @param members receives each member as it arrives: that array as an empty one, and other arrays
    *     and objects as null
+   * @param reserve gets the memory of the largest item and of the members as they grow, beside that
+   *     of their text; it may throw
    * @throws IllegalArgumentException with the line and the column of an error
    */
   public static void stream(
@@ -148,17 +171,17 @@ public final class Json {
       int depth,
       String array,
       Map<String, @Nullable Object> members,
-      Consumer<@Nullable Object> items)
+      Consumer<@Nullable Object> items,
+      LongConsumer reserve)
       throws IOException {
     StreamReadConstraints limits =
         FACTORY.streamReadConstraints().rebuild().maxNestingDepth(depth).build();
+    JsonFactory factory = FACTORY.rebuild().streamReadConstraints(limits).build();
+    TokenCounter counter =
+        new TokenCounter(factory.createParser(ObjectReadContext.empty(), json), reserve);
     try {
       whole(
-          FACTORY
-              .rebuild()
-              .streamReadConstraints(limits)
-              .build()
-              .createParser(ObjectReadContext.empty(), json),
+          counter,
           in -> {
             if (!in.isExpectedStartObjectToken()) {
               throw new IllegalArgumentException("it is not a JSON object");
@@ -166,8 +189,10 @@ public final class Json {
             for (String name = in.nextName(); name != null; name = in.nextName()) {
               if (in.nextToken() == JsonToken.START_ARRAY && name.equals(array)) {
                 members.put(name, List.of());
+                int ofMembers = counter.tokens;
                 while (in.nextToken() != JsonToken.END_ARRAY) {
                   items.accept(JR.anyFrom(in));
+                  counter.tokens = ofMembers;
                 }
               } else {
                 members.put(name, in.currentToken().isScalarValue() ? JR.anyFrom(in) : null);
@@ -223,6 +248,36 @@ public final class Json {
       throw new IllegalArgumentException("it is not a JSON object");
     }
     return value;
+  }
+
+  /** Counts the tokens whose values are in memory. */
+  private static final class TokenCounter extends JsonParserDelegate {
+    private final LongConsumer reserve;
+    private int tokens;
+    private int reserved;
+
+    TokenCounter(JsonParser in, LongConsumer reserve) {
+      super(in);
+      this.reserve = reserve;
+    }
+
+    @Override
+    public JsonToken nextToken() {
+      if (++tokens > MOST_TOKENS) {
+        throw new StreamReadException(
+            this, "expected at most " + MOST_TOKENS + " values in an item");
+      }
+      if (tokens > reserved) {
+        reserved++;
+        reserve.accept(VALUE_BYTES);
+      }
+      return super.nextToken();
+    }
+
+    @Override
+    public @Nullable String nextName() {
+      return nextToken() == JsonToken.PROPERTY_NAME ? currentName() : null;
+    }
   }
 
   /** Terminals act on DEL and on the C1 controls, which JSON allows in strings. */

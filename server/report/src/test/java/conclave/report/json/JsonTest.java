@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,14 +118,38 @@ class JsonTest {
     List<Object> items = new ArrayList<>();
     String json = "{\"other\":[0],\"all\":[{\"a\":1},\nnull,[2]],\"last\":3}";
     Map<String, Object> members = new TreeMap<>();
-    Json.stream(new StringReader(json), 3, "all", members, items::add);
+    Json.stream(new StringReader(json), 3, "all", members, items::add, bytes -> {});
     assertThat(Json.line(members)).isEqualTo("{\"all\":[],\"last\":3,\"other\":null}");
     assertThat(items).containsExactly(Map.of("a", 1), null, List.of(2));
     items.clear();
     assertThatThrownBy(() ->
             Json.stream(
-                new StringReader(json.replace("null,", "null ")), 3, "all", members, items::add))
+                new StringReader(json.replace("null,", "null ")),
+                3,
+                "all",
+                members,
+                items::add,
+                bytes -> {}))
         .hasMessageStartingWith("line 2, column 6: ");
     assertThat(items).hasSize(2);
+  }
+
+  @Test
+  void aStreamReservesMemoryForItsLargestItemAndItsMembers() throws IOException {
+    String small = "{\"a\":1}";
+    long ofOne = reservedBy("{\"all\":[" + small + "]}");
+    assertThat(reservedBy("{\"all\":[" + (small + ",").repeat(1_000) + small + "]}"))
+        .isEqualTo(ofOne);
+    assertThat(reservedBy("{\"all\":[[" + (small + ",").repeat(1_000) + "1]]}"))
+        .isGreaterThan(200_000);
+    assertThat(reservedBy("{" + "\"a\":1,".repeat(1_000) + "\"all\":[]}")).isGreaterThan(100_000);
+    assertThatThrownBy(() -> reservedBy("{\"all\":[[" + "1,".repeat(1_000_000) + "1]]}"))
+        .hasMessageEndingWith("expected at most 1000000 values in an item");
+  }
+
+  private static long reservedBy(String json) throws IOException {
+    AtomicLong bytes = new AtomicLong();
+    Json.stream(new StringReader(json), 5, "all", new HashMap<>(), item -> {}, bytes::addAndGet);
+    return bytes.get();
   }
 }

@@ -9,7 +9,6 @@ import conclave.server.config.ServerConfig.Store;
 import conclave.server.config.ServerConfig.StoreType;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -51,9 +50,7 @@ final class Stores {
   /** The JDK's PKCS12 also reads JKS. */
   private static StoreType typeOfContent(Store store, Path location) throws TlsException {
     try {
-      return Files.readString(location, StandardCharsets.ISO_8859_1).contains("-----BEGIN ")
-          ? StoreType.PEM
-          : StoreType.PKCS12;
+      return TextFiles.latin1(location).contains("-----BEGIN ") ? StoreType.PEM : StoreType.PKCS12;
     } catch (IOException e) {
       throw new TlsException(store.place() + ": cannot read it", e);
     }
@@ -165,7 +162,7 @@ final class Stores {
         throw new IOException("the file is empty");
       }
       if (type == StoreType.PEM) {
-        return pem.read(Files.readString(location, StandardCharsets.ISO_8859_1));
+        return pem.read(TextFiles.latin1(location));
       }
     } catch (IOException | GeneralSecurityException e) {
       throw new TlsException(store.place() + ": " + e.getMessage());
@@ -213,10 +210,7 @@ final class Stores {
         beside != null
             && (certificates != null || Files.exists(beside) && !PemCertificates.areIn(text));
     List<X509Certificate> chain =
-        KeyChains.of(
-            key,
-            PemCertificates.read(
-                isSeparate ? Files.readString(beside, StandardCharsets.ISO_8859_1) : text));
+        KeyChains.of(key, PemCertificates.read(isSeparate ? TextFiles.latin1(beside) : text));
     if (!key.getAlgorithm().equals(chain.get(0).getPublicKey().getAlgorithm())) {
       throw new GeneralSecurityException("its private key doesn't match its certificate");
     }

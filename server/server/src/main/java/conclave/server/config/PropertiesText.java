@@ -1,10 +1,9 @@
 package conclave.server.config;
 
+import conclave.http.TextFiles;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,8 +41,7 @@ record PropertiesText(String fileName, List<PropertiesText.Entry> entries, List<
 
   /** Properties files are Latin-1, with escapes for other characters. */
   static PropertiesText read(Path file) throws IOException {
-    return parse(
-        String.valueOf(file.getFileName()), Files.readString(file, StandardCharsets.ISO_8859_1));
+    return parse(String.valueOf(file.getFileName()), TextFiles.latin1(file));
   }
 
   static PropertiesText parse(String fileName, String text) {

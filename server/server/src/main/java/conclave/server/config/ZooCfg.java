@@ -1,5 +1,6 @@
 package conclave.server.config;
 
+import conclave.http.TextFiles;
 import conclave.protocol.HostPort;
 import conclave.server.config.ServerConfig.AdminServer;
 import conclave.server.config.ServerConfig.ConnectionThrottle;
@@ -28,8 +29,6 @@ import conclave.storage.directory.ServerPaths;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -122,7 +121,7 @@ public final class ZooCfg {
       @Nullable Path named, Map<String, String> systemProperties, Environment environment)
       throws IOException, ConfigException {
     Path file = named == null ? null : ServerPaths.configFile(named);
-    String lines = file == null ? "" : Files.readString(file, StandardCharsets.ISO_8859_1);
+    String lines = file == null ? "" : TextFiles.latin1(file);
     return quorumSecurity(file, lines, systemProperties, environment);
   }
 

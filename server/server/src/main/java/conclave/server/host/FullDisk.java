@@ -1,5 +1,6 @@
 package conclave.server.host;
 
+import conclave.protocol.ShellWords;
 import conclave.server.config.ServerConfig;
 import conclave.storage.DataDirectoryException;
 import conclave.storage.RealDisk;

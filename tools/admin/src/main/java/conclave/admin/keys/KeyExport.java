@@ -1,19 +1,23 @@
 package conclave.admin.keys;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import conclave.admin.keys.KeyException.Kind;
+import conclave.admin.subtree.Memory;
+import conclave.admin.subtree.SortedRecords;
 import conclave.admin.text.DataJson;
 import conclave.admin.text.ExportFile;
 import conclave.keyspace.KeyValue;
+import conclave.protocol.JuteReader;
+import conclave.protocol.JuteWriter;
 import conclave.report.json.Inline;
 import conclave.report.json.Json;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -24,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * A valid file with the keys of a prefix: a JSON object with one key on each line. Keys are {@link
  * KeyText}, relative to the prefix.
  */
-public final class KeyExport {
+public final class KeyExport implements AutoCloseable {
   private static final String FORMAT = "conclave-keys-1";
   private static final Set<String> ITEM_MEMBERS = Set.of("key", "data", "dataBase64");
 
@@ -38,18 +42,22 @@ public final class KeyExport {
     void append(long dataBytes, Supplier<String> text);
   }
 
-  /** Opens the same content each time. */
-  public interface Source {
-    InputStream open() throws IOException;
+  private final SortedRecords<Entry> entries;
+  private byte[] prefix = {};
+
+  private record Entry(byte[] key, byte[] value) {
+    void write(JuteWriter out) {
+      out.writeBuffer(key);
+      out.writeBuffer(value);
+    }
+
+    static Entry read(JuteReader in) {
+      return new Entry(requireNonNull(in.readBuffer()), requireNonNull(in.readBuffer()));
+    }
   }
 
-  private final Source source;
-  private byte[] prefix = {};
-  private byte @Nullable [] previous;
-  private boolean isSorted = true;
-
-  private KeyExport(Source source) {
-    this.source = source;
+  private KeyExport(Memory memory) {
+    entries = new SortedRecords<>(memory, Entry::write, Entry::read);
   }
 
   /**
@@ -87,27 +95,33 @@ public final class KeyExport {
   }
 
   /**
-   * Checks a whole file. Only a file whose keys aren't sorted needs memory for their names.
+   * Reads and checks a whole file, and keeps its keys in bounded memory.
    *
    * @throws KeyException of the kind {@code INVALID}, which names the faulty key
    */
-  public static KeyExport read(Source source) throws IOException {
-    KeyExport export = new KeyExport(source);
-    export.prefix = export.readItems(item -> export.checkOrder(item.key()));
-    if (!export.isSorted) {
-      Set<ByteBuffer> seen = new HashSet<>();
-      export.readItems(item -> {
-        if (!seen.add(ByteBuffer.wrap(item.key()))) {
-          throw invalid("it has the key \"" + KeyText.of(item.key()) + "\" twice", null);
-        }
-      });
+  public static KeyExport read(InputStream in, Memory memory) throws IOException {
+    KeyExport export = new KeyExport(memory);
+    try {
+      export.load(in, memory);
+      return export;
+    } catch (IOException | RuntimeException e) {
+      export.close();
+      throw e;
     }
-    return export;
   }
 
-  private void checkOrder(byte[] key) {
-    isSorted &= previous == null || Arrays.compareUnsigned(previous, key) < 0;
-    previous = key;
+  private void load(InputStream in, Memory memory) throws IOException {
+    try {
+      Map<?, ?> file = ExportFile.read(in, FORMAT, "keys", memory, this::add);
+      prefix = file.get("path") == null ? prefix : KeyText.parse(name(file, "path"));
+    } catch (IllegalArgumentException e) {
+      throw invalid(String.valueOf(e.getMessage()), e);
+    }
+    String twice = entries.firstDuplicate();
+    if (twice != null) {
+      throw invalid(
+          "it has the key \"" + KeyText.of(HexFormat.of().parseHex(twice)) + "\" twice", null);
+    }
   }
 
   /** The prefix that was exported. */
@@ -115,56 +129,55 @@ public final class KeyExport {
     return prefix;
   }
 
-  /** Passes on the creation of each key under a prefix. */
-  void forEach(byte[] newPrefix, Consumer<KeyChange> creations) throws IOException {
-    readItems(item -> {
-      byte[] key = Arrays.copyOf(newPrefix, newPrefix.length + item.key().length);
-      System.arraycopy(item.key(), 0, key, newPrefix.length, item.key().length);
-      creations.accept(new KeyChange(KeyRanges.key(key).key(), item.value(), 0, 0));
-    });
-  }
-
-  /** Returns the exported prefix. */
-  private byte[] readItems(Consumer<KeyChange> items) throws IOException {
-    try (InputStream in = source.open()) {
-      long[] number = {0};
-      Map<?, ?> file =
-          ExportFile.read(in, FORMAT, "keys", each -> items.accept(item(each, ++number[0])));
-      return file.get("path") == null ? new byte[0] : KeyText.parse(text(file, "path"));
-    } catch (IllegalArgumentException e) {
-      throw invalid(String.valueOf(e.getMessage()), e);
+  /** Passes on the creation of each key under a prefix, in the order of the keys. */
+  void forEach(byte[] newPrefix, Consumer<KeyChange> creations) {
+    for (Entry entry : entries) {
+      byte[] key = Arrays.copyOf(newPrefix, newPrefix.length + entry.key.length);
+      System.arraycopy(entry.key, 0, key, newPrefix.length, entry.key.length);
+      creations.accept(KeyChange.creation(KeyRanges.key(key).key(), entry.value));
     }
   }
 
-  private static KeyChange item(@Nullable Object json, long number) {
-    String name = "item " + number;
+  private void add(@Nullable Object json) {
+    String key = null;
     try {
       if (!(json instanceof Map<?, ?> item)) {
         throw new IllegalArgumentException("it is not a JSON object");
       }
-      String key = text(item, "key");
-      name = "the key " + Json.line(key);
+      key = name(item, "key");
       if (item.size() != 2 || !ITEM_MEMBERS.containsAll(item.keySet())) {
         throw new IllegalArgumentException("it needs either data or dataBase64, and nothing else");
       }
-      return KeyChange.creation(KeyText.parse(key), value(item));
+      Entry entry = new Entry(KeyText.parse(key), value(item));
+      entries.add(HexFormat.of().formatHex(entry.key), entry);
     } catch (IllegalArgumentException e) {
+      String name = key == null ? "item " + (entries.count() + 1) : "the key " + Json.line(key);
       throw invalid(name + ": " + e.getMessage(), e);
     }
   }
 
   private static byte[] value(Map<?, ?> item) {
     if (item.containsKey("dataBase64")) {
-      return Base64.getDecoder().decode(text(item, "dataBase64"));
+      return Base64.getDecoder().decode(bytes(item, "dataBase64"));
     }
-    return item.get("data") == null ? new byte[0] : text(item, "data").getBytes(UTF_8);
+    return item.get("data") == null ? new byte[0] : bytes(item, "data");
   }
 
-  private static String text(Map<?, ?> object, String name) {
-    if (object.get(name) instanceof String text && UTF_8.newEncoder().canEncode(text)) {
-      return text;
+  private static String name(Map<?, ?> object, String member) {
+    return new String(bytes(object, member), UTF_8);
+  }
+
+  private static byte[] bytes(Map<?, ?> object, String member) {
+    byte[] bytes = object.get(member) instanceof String text ? DataJson.bytes(text) : null;
+    if (bytes == null) {
+      throw new IllegalArgumentException(member + " must be a string of valid Unicode");
     }
-    throw new IllegalArgumentException(name + " must be a string of valid Unicode");
+    return bytes;
+  }
+
+  @Override
+  public void close() {
+    entries.close();
   }
 
   private static KeyException invalid(String why, @Nullable Throwable cause) {

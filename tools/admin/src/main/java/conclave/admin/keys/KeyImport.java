@@ -2,8 +2,8 @@ package conclave.admin.keys;
 
 import conclave.admin.keys.KeyException.Kind;
 import conclave.keyspace.KeyValue;
-import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -36,6 +36,8 @@ public final class KeyImport {
   private final byte[] prefix;
   private final Existing existing;
   private final KeyWriter writer;
+  private long rehearsedBytes;
+  private int rehearsedChanges;
 
   public KeyImport(KeyClient client, KeyExport export, byte[] prefix, Existing existing) {
     this.client = client;
@@ -52,23 +54,41 @@ public final class KeyImport {
   }
 
   /** Passes on what {@link #run} would do with each key. Only reads. */
-  public Result plan(BiConsumer<Action, byte[]> actions) throws IOException {
-    return pass(actions, changes -> {});
+  public Result plan(BiConsumer<Action, byte[]> actions) {
+    return pass(actions, changes -> {}, true);
   }
 
   /** Has the server check all sizes and permissions, and then writes in small transactions. */
-  public Result run() throws IOException {
+  public Result run() {
     return checkAndWrite(writer::write);
   }
 
   /** Does the same, but gives each key a revision of its own, as the HTTP API promises. */
-  public Result runKeyByKey() throws IOException {
+  public Result runKeyByKey() {
     return checkAndWrite(changes -> changes.forEach(change -> writer.write(List.of(change))));
   }
 
-  private Result checkAndWrite(Consumer<List<KeyChange>> write) throws IOException {
-    pass((action, key) -> {}, client::rehearse);
-    return pass((action, key) -> {}, write);
+  private Result checkAndWrite(Consumer<List<KeyChange>> write) {
+    boolean isRoot = client.isRoot();
+    boolean isEmpty = isRoot && client.count(KeyRanges.prefix(prefix)).keys() == 0;
+    pass((action, key) -> {}, changes -> rehearse(changes, isRoot), !isEmpty);
+    // The condition of each creation notices a key that has appeared since the first pass.
+    return pass((action, key) -> {}, write, existing != Existing.FAIL);
+  }
+
+  /** Only the largest transactions can exceed a limit; the others need only their permissions. */
+  private void rehearse(List<KeyChange> changes, boolean isRoot) {
+    long bytes = changes.stream().mapToLong(KeyChange::requestBytes).sum();
+    if (bytes > rehearsedBytes || changes.size() > rehearsedChanges) {
+      client.rehearse(changes);
+      rehearsedBytes = Math.max(rehearsedBytes, bytes);
+      rehearsedChanges = Math.max(rehearsedChanges, changes.size());
+    } else if (!isRoot) {
+      client.rehearse(
+          changes.stream()
+              .map(each -> new KeyChange(each.key(), new byte[0], 0, each.lease()))
+              .toList());
+    }
   }
 
   /** Returns the number of keys that are written, also after a failure. */
@@ -76,8 +96,8 @@ public final class KeyImport {
     return writer.written();
   }
 
-  private Result pass(BiConsumer<Action, byte[]> actions, Consumer<List<KeyChange>> changes)
-      throws IOException {
+  private Result pass(
+      BiConsumer<Action, byte[]> actions, Consumer<List<KeyChange>> changes, boolean looksUp) {
     long[] counts = new long[Action.values().length];
     BiConsumer<Action, byte[]> counting =
         actions.andThen((action, key) -> counts[action.ordinal()]++);
@@ -86,13 +106,13 @@ public final class KeyImport {
         prefix,
         item -> {
           if (!KeyWriter.fits(batch, item)) {
-            decide(batch, counting, changes);
+            decide(batch, counting, changes, looksUp);
             batch.clear();
           }
           batch.add(item);
         });
     if (!batch.isEmpty()) {
-      decide(batch, counting, changes);
+      decide(batch, counting, changes, looksUp);
     }
     return new Result(
         counts[Action.CREATE.ordinal()],
@@ -103,8 +123,12 @@ public final class KeyImport {
   private void decide(
       List<KeyChange> items,
       BiConsumer<Action, byte[]> actions,
-      Consumer<List<KeyChange>> changes) {
-    List<Optional<KeyValue>> found = client.findNames(items.stream().map(KeyChange::key).toList());
+      Consumer<List<KeyChange>> changes,
+      boolean looksUp) {
+    List<Optional<KeyValue>> found =
+        looksUp
+            ? client.findNames(items.stream().map(KeyChange::key).toList())
+            : Collections.nCopies(items.size(), Optional.empty());
     List<KeyChange> writes = new ArrayList<>();
     for (int i = 0; i < items.size(); i++) {
       KeyChange item = items.get(i);

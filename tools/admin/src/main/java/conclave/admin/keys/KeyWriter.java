@@ -53,7 +53,10 @@ public final class KeyWriter {
 
   /** Whether one transaction can hold another change. */
   static boolean fits(List<KeyChange> batch, KeyChange next) {
-    long bytes = batch.stream().mapToLong(KeyChange::requestBytes).sum() + next.requestBytes();
+    long bytes = next.requestBytes();
+    for (KeyChange each : batch) {
+      bytes += each.requestBytes();
+    }
     return batch.isEmpty() || batch.size() < BATCH_CHANGES && bytes <= BATCH_BYTES;
   }
 

@@ -26,6 +26,7 @@ public record ExportContent(String top, SortedZnodes znodes) implements AutoClos
               file,
               ExportFormat.NAME,
               "znodes",
+              memory,
               item -> znodes.add(ExportFormat.znode(item, znodes.count())));
       refuseDuplicates(znodes);
       return new ExportContent(head.get("path") instanceof String path ? path : Paths.ROOT, znodes);

@@ -1,7 +1,5 @@
 package conclave.admin.subtree;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import conclave.admin.text.DataJson;
 import conclave.protocol.Acl;
 import conclave.protocol.EphemeralOwner;
@@ -115,7 +113,11 @@ public final class ExportFormat {
       throw new IllegalArgumentException(path + " has both \"data\" and \"dataBase64\"");
     }
     if (text instanceof String string) {
-      return string.getBytes(UTF_8);
+      byte[] bytes = DataJson.bytes(string);
+      if (bytes == null) {
+        throw new IllegalArgumentException("the data of " + path + " is not valid Unicode");
+      }
+      return bytes;
     }
     if (base64 instanceof String string) {
       try {

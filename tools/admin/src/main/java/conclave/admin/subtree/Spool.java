@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 public final class Spool implements AutoCloseable {
   static final int BLOCK_BYTES = 4 << 10;
 
+  /** For one call on the file. The JDK keeps a native buffer of that size for each thread. */
+  private static final int TRANSFER_BYTES = 64 * BLOCK_BYTES;
+
   private final @Nullable Share share;
 
   /** The first blocks. The file has those after them, except for the tail. */
@@ -57,29 +60,43 @@ public final class Spool implements AutoCloseable {
   private void append(byte[] bytes) {
     for (int done = 0; done < bytes.length; ) {
       int at = (int) (length % BLOCK_BYTES);
-      int count = Math.min(bytes.length - done, BLOCK_BYTES - at);
-      System.arraycopy(bytes, done, tail, at, count);
+      int count = file != null && at == 0 ? wholeBlocksOf(bytes.length - done) : 0;
+      if (count > 0) {
+        write(ByteBuffer.wrap(bytes, done, count));
+      } else {
+        count = Math.min(bytes.length - done, BLOCK_BYTES - at);
+        System.arraycopy(bytes, done, tail, at, count);
+        if (at + count == BLOCK_BYTES) {
+          storeTail();
+        }
+      }
       done += count;
       length += count;
-      if (at + count == BLOCK_BYTES) {
-        storeTail();
-      }
     }
+  }
+
+  /** Returns how many of these bytes the next call on the file transfers. */
+  private static int wholeBlocksOf(int bytes) {
+    return Math.min(TRANSFER_BYTES, bytes - bytes % BLOCK_BYTES);
   }
 
   private void storeTail() {
     if (file == null && share != null && share.tryAdd(BLOCK_BYTES)) {
       blocks.add(tail);
     } else {
-      try {
-        for (ByteBuffer rest = ByteBuffer.wrap(tail); rest.hasRemaining(); ) {
-          file().write(rest);
-        }
-      } catch (IOException e) {
-        throw failure(e);
-      }
+      write(ByteBuffer.wrap(tail));
     }
     tail = new byte[BLOCK_BYTES];
+  }
+
+  private void write(ByteBuffer bytes) {
+    try {
+      while (bytes.hasRemaining()) {
+        file().write(bytes);
+      }
+    } catch (IOException e) {
+      throw failure(e);
+    }
   }
 
   private FileChannel file() throws IOException {
@@ -101,17 +118,22 @@ public final class Spool implements AutoCloseable {
     if (index == length / BLOCK_BYTES) {
       return tail;
     }
-    ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+    byte[] block = new byte[BLOCK_BYTES];
+    readBlocks(index, ByteBuffer.wrap(block));
+    return block;
+  }
+
+  private void readBlocks(long firstIndex, ByteBuffer into) {
+    long start = (firstIndex - blocks.size()) * BLOCK_BYTES - into.position();
     try {
-      while (block.hasRemaining()) {
-        if (file().read(block, (index - blocks.size()) * BLOCK_BYTES + block.position()) < 0) {
+      while (into.hasRemaining()) {
+        if (file().read(into, start + into.position()) < 0) {
           throw new IOException("it was truncated");
         }
       }
     } catch (IOException e) {
       throw failure(e);
     }
-    return block.array();
   }
 
   /** Returns the bytes of all records. */
@@ -160,13 +182,19 @@ public final class Spool implements AutoCloseable {
     private byte[] read(int size) {
       byte[] bytes = new byte[size];
       for (int done = 0; done < size; ) {
-        if (index != position / BLOCK_BYTES) {
-          index = position / BLOCK_BYTES;
-          block = block(index);
-        }
         int at = (int) (position % BLOCK_BYTES);
-        int count = Math.min(size - done, BLOCK_BYTES - at);
-        System.arraycopy(block, at, bytes, done, count);
+        long wanted = position / BLOCK_BYTES;
+        int count = wanted >= blocks.size() && at == 0 ? wholeBlocksOf(size - done) : 0;
+        if (count > 0) {
+          readBlocks(wanted, ByteBuffer.wrap(bytes, done, count));
+        } else {
+          if (index != wanted) {
+            index = wanted;
+            block = block(index);
+          }
+          count = Math.min(size - done, BLOCK_BYTES - at);
+          System.arraycopy(block, at, bytes, done, count);
+        }
         done += count;
         position += count;
       }

@@ -23,13 +23,21 @@ public sealed interface DataJson {
 
   /** Decodes the data as UTF-8 text; returns null if it is not valid text. */
   static @Nullable String text(byte[] data) {
+    for (byte each : data) {
+      if (each >= 0 && each < ' ' && each != '\t' && each != '\r' && each != '\n' || each == 0x7f) {
+        return null;
+      }
+    }
     try {
-      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(data)).toString();
-      return text.chars().anyMatch(c -> c < ' ' && "\t\r\n".indexOf(c) < 0 || c == 0x7f)
-          ? null
-          : text;
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(data)).toString();
     } catch (CharacterCodingException noText) {
       return null;
     }
+  }
+
+  /** Encodes a text as UTF-8; returns null if it has half a surrogate pair. */
+  static byte @Nullable [] bytes(String text) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    return new String(bytes, StandardCharsets.UTF_8).equals(text) ? bytes : null;
   }
 }

@@ -1,5 +1,6 @@
 package conclave.admin.text;
 
+import conclave.admin.subtree.Memory;
 import conclave.http.TextFiles;
 import conclave.report.json.Json;
 import java.io.IOException;
@@ -24,7 +25,11 @@ public final class ExportFile {
    * @throws IllegalArgumentException with a clause that says why the file is not valid
    */
   public static Map<?, ?> read(
-      InputStream file, String format, String array, Consumer<@Nullable Object> items)
+      InputStream file,
+      String format,
+      String array,
+      Memory memory,
+      Consumer<@Nullable Object> items)
       throws IOException {
     Map<String, @Nullable Object> head = new HashMap<>();
     try {
@@ -37,7 +42,8 @@ public final class ExportFile {
             // Another format may have other items. A file may also name its format last.
             requireFormat(format, head.getOrDefault("format", format));
             items.accept(item);
-          });
+          },
+          memory::reserve);
     } catch (CharacterCodingException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }

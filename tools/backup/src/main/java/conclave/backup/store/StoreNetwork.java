@@ -1,8 +1,7 @@
 package conclave.backup.store;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import conclave.backup.store.ProxyRules.Route;
+import conclave.http.TextFiles;
 import conclave.protocol.security.MemoryKeyStore;
 import conclave.protocol.security.PemCertificates;
 import java.io.IOException;
@@ -64,9 +63,7 @@ public final class StoreNetwork {
       throws IOException, GeneralSecurityException {
     List<X509Certificate> all = new ArrayList<>();
     try {
-      all.addAll(
-          PemCertificates.read(
-              Files.isDirectory(caFile) ? "" : Files.readString(caFile, ISO_8859_1)));
+      all.addAll(PemCertificates.read(Files.isDirectory(caFile) ? "" : TextFiles.latin1(caFile)));
     } catch (GeneralSecurityException e) {
       throw new IOException(
           "--store-ca-file needs a PEM file, unlike " + caFile + ": " + e.getMessage(), e);

@@ -20,8 +20,20 @@ public final class AclText {
     return acl;
   }
 
-  /** Returns an ACL in the form that {@link #parse} reads. */
+  /** Returns an ACL for a line of output. Any client can put line ends into an id. */
   public static String text(List<Acl> acl) {
+    return VisibleText.inLine(exact(acl));
+  }
+
+  /** Returns the two lines of zkCli for an entry. Their odd format is that of its Id.toString. */
+  public static List<String> zkCliLines(Acl entry) {
+    return List.of(
+        VisibleText.inLine("'" + entry.id().scheme() + ",'" + entry.id().id()),
+        ": " + permissions(entry.perms()));
+  }
+
+  /** Returns an ACL in the form that {@link #parse} reads, for JSON. */
+  public static String exact(List<Acl> acl) {
     return acl.stream()
         .map(each -> each.id().scheme() + ":" + each.id().id() + ":" + permissions(each.perms()))
         .collect(Collectors.joining(","));

@@ -7,7 +7,6 @@ import conclave.server.auth.TlsException;
 import conclave.server.config.Secret;
 import conclave.server.config.ServerConfig;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Properties;
@@ -78,7 +77,7 @@ public final class ClientTls {
     if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
       throw new IOException(option + " " + file + " is not a readable file");
     }
-    return Files.readString(file, StandardCharsets.ISO_8859_1).contains("-----BEGIN ");
+    return TextFiles.latin1(file).contains("-----BEGIN ");
   }
 
   private static boolean flag(Properties properties, String key, boolean byDefault) {

@@ -1,5 +1,6 @@
 package conclave.cli.common;
 
+import conclave.protocol.Excerpt;
 import org.jspecify.annotations.Nullable;
 
 /** A failure that ends the command. The message tells the user the cause and the remedy. */
@@ -7,7 +8,7 @@ public final class CommandFailure extends Exception {
   private final int exitCode;
 
   public CommandFailure(int exitCode, String message, @Nullable Throwable cause) {
-    super(message, cause);
+    super(Excerpt.of(message), cause);
     this.exitCode = exitCode;
   }
 

@@ -4,7 +4,6 @@ import conclave.http.TextFiles;
 import conclave.protocol.FileText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,7 +33,7 @@ public record Credentials(String scheme, byte[] secret) {
     List<Credentials> all = new ArrayList<>();
     int number = 0;
     try {
-      for (String line : TextFiles.decode(Files.readAllBytes(file)).lines().toList()) {
+      for (String line : TextFiles.decode(TextFiles.bytes(file)).lines().toList()) {
         number++;
         if (!line.isBlank() && !line.startsWith("#")) {
           all.add(parse(line, file + ", line " + number + ","));

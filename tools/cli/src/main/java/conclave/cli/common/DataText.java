@@ -2,6 +2,7 @@ package conclave.cli.common;
 
 import conclave.admin.text.DataJson;
 import conclave.report.json.Json;
+import java.util.Arrays;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
@@ -18,10 +19,14 @@ public final class DataText {
     if (data == null || data.length == 0) {
       return "0 B";
     }
-    String whole = whole(data);
+    String text = text(data);
+    String start =
+        text == null
+            ? hex(Arrays.copyOf(data, Math.min(data.length, LONGEST)))
+            : Json.line(text.substring(0, Math.min(text.length(), LONGEST + 1)));
     return data.length
         + " B "
-        + (whole.length() <= LONGEST ? whole : whole.substring(0, LONGEST) + "...");
+        + (start.length() <= LONGEST ? start : start.substring(0, LONGEST) + "...");
   }
 
   /** Returns the complete data. */
@@ -30,7 +35,11 @@ public final class DataText {
       return "null";
     }
     String text = text(data);
-    return text == null ? "0x" + HexFormat.of().formatHex(data) : Json.line(text);
+    return text == null ? hex(data) : Json.line(text);
+  }
+
+  private static String hex(byte[] data) {
+    return "0x" + HexFormat.of().formatHex(data);
   }
 
   /** Decodes the data as UTF-8 text; returns null if it is not valid text. */

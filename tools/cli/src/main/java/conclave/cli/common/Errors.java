@@ -1,5 +1,6 @@
 package conclave.cli.common;
 
+import conclave.protocol.Excerpt;
 import java.io.PrintStream;
 import java.util.List;
 import picocli.CommandLine;
@@ -27,7 +28,7 @@ public final class Errors {
 
   private static int wrongUsage(ParameterException e) {
     String name = e.getCommandLine().getCommandSpec().qualifiedName();
-    System.err.println(VisibleText.of(mistake(e)));
+    System.err.println(VisibleText.of(Excerpt.of(mistake(e))));
     System.err.println("See \"" + name + " --help\".");
     return ExitCode.USAGE;
   }

@@ -113,7 +113,10 @@ public final class Explain {
       case NODE_EXISTS -> path + " already exists; use \"conclave set\" to change its data.";
       case NOT_EMPTY -> path + " has children; \"delete -r\" deletes them, too.";
       case BAD_VERSION ->
-          path + " does not have the version given with -v; see \"conclave stat " + path + "\".";
+          path
+              + " does not have the version given with -v; see \"conclave stat "
+              + PathText.inCommand(path)
+              + "\".";
       case NO_AUTH ->
           "Not permitted on "
               + path

@@ -1,10 +1,12 @@
 package conclave.cli.common;
 
 import conclave.protocol.Paths;
+import conclave.protocol.ShellWords;
 import picocli.CommandLine.ITypeConverter;
 
 /** Converts paths as users type them. */
 public final class PathText implements ITypeConverter<String> {
+  private static final int MAX_HINT_CHARS = 1_000;
 
   /** Removes trailing slashes, which completion leaves behind. */
   public static String of(String typed) {
@@ -28,5 +30,14 @@ public final class PathText implements ITypeConverter<String> {
           ExitCode.USAGE, "Invalid path \"" + typed + "\": " + Paths.problem(path) + ".");
     }
     return path;
+  }
+
+  /**
+   * Returns a path as one word of a command that users may paste into our shell or a POSIX shell.
+   * The two have no common way to quote an apostrophe, and a long message is shortened. So such
+   * paths become {@code PATH}.
+   */
+  public static String inCommand(String path) {
+    return path.contains("'") || path.length() > MAX_HINT_CHARS ? "PATH" : ShellWords.quoted(path);
   }
 }

@@ -6,7 +6,6 @@ import conclave.protocol.FileText;
 import java.io.IOException;
 import java.io.StringReader;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -111,7 +110,7 @@ record Profile(
           }
         };
     try {
-      collector.load(new StringReader(TextFiles.decode(Files.readAllBytes(file))));
+      collector.load(new StringReader(TextFiles.decode(TextFiles.bytes(file))));
     } catch (NoSuchFileException e) {
       throw new CommandFailure(ExitCode.USAGE, "The file " + file + " does not exist.", e);
     } catch (IOException | IllegalArgumentException e) {

@@ -35,6 +35,14 @@ public final class VisibleText {
     return visible == null ? text : visible.toString();
   }
 
+  /** Also escapes line ends and tabs, for a text that must not begin a line of its own. */
+  public static String inLine(String text) {
+    return of(text)
+        .replace("\r", escaped('\r'))
+        .replace("\n", escaped('\n'))
+        .replace("\t", escaped('\t'));
+  }
+
   /** Returns a stack trace with escaped control characters, because its messages may quote data. */
   public static String of(Throwable thrown) {
     StringWriter trace = new StringWriter();

@@ -162,7 +162,7 @@ final class SnapshotDumpCommand extends FileCommand {
         path.equals(Paths.ROOT) ? "" : Paths.name(path),
         length(content),
         data ? DataJson.of(content) : null,
-        AclText.text(acl),
+        AclText.exact(acl),
         Texts.kind(stored.ephemeralOwner()),
         Texts.hex(stored.czxid()),
         Texts.hex(stored.mzxid()),

@@ -59,11 +59,11 @@ record TxnJson(
       case Txn.CreateNode create ->
           new Creation(
               DataJson.of(create.data()),
-              AclText.text(create.acl()),
+              AclText.exact(create.acl()),
               txn instanceof Txn.Create node && node.ephemeral(),
               txn instanceof Txn.CreateTtl ttl ? ttl.ttlMs() : null);
       case Txn.SetData set -> new Update(DataJson.of(set.data()), null, set.version());
-      case Txn.SetAcl set -> new Update(null, AclText.text(set.acl()), set.version());
+      case Txn.SetAcl set -> new Update(null, AclText.exact(set.acl()), set.version());
       case Txn.Check check -> new Update(null, null, check.version());
       case Txn.Multi multi -> new Multi(multi.txns().stream().map(TxnJson::operation).toList());
       case Txn.CreateSession session -> new Opening(session.timeoutMs());

@@ -64,6 +64,6 @@ final class ChangeJson {
   private static @Nullable Content content(Changes.Content content) {
     return content.equals(Changes.Content.ABSENT)
         ? null
-        : new Content(DataJson.of(content.data()), AclText.text(content.acl()));
+        : new Content(DataJson.of(content.data()), AclText.exact(content.acl()));
   }
 }

@@ -17,16 +17,20 @@ final class Difference {
     if (Arrays.equals(before, after)) {
       return "same data";
     }
-    String from = DataText.whole(before);
-    String to = DataText.whole(after);
-    if (whole || Math.max(from.length(), to.length()) <= SHORT_CHARS) {
-      return from + " -> " + to;
+    if (whole || isShort(before) && isShort(after)) {
+      return DataText.whole(before) + " -> " + DataText.whole(after);
     }
     String oldText = before == null ? "" : DataText.text(before);
     String newText = after == null ? "" : DataText.text(after);
     return oldText == null || newText == null
         ? DataText.summary(before) + " -> " + DataText.summary(after)
         : lines(List.of(oldText.split("\n", -1)), List.of(newText.split("\n", -1)));
+  }
+
+  private static boolean isShort(byte @Nullable [] data) {
+    // A character has at most three bytes.
+    return data == null
+        || data.length <= 3 * SHORT_CHARS && DataText.whole(data).length() <= SHORT_CHARS;
   }
 
   /** Omits the lines that are equal at the beginning and at the end. */

@@ -29,6 +29,7 @@ import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.ToLongBiFunction;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -82,7 +83,12 @@ public final class HistoryCommand implements Callable<Integer> {
     if (range == null) {
       try (Printer<Changes.OfZnode> printer =
           new Printer<>(
-              out, authors, (header, change) -> header.clientId(), text::of, ChangeJson::of)) {
+              out,
+              authors,
+              Changes::bytesOf,
+              (header, change) -> header.clientId(),
+              text::of,
+              ChangeJson::of)) {
         Changes.ofZnodes(archive, selected, printer);
       }
     } else {
@@ -90,6 +96,7 @@ public final class HistoryCommand implements Callable<Integer> {
           new Printer<>(
               out,
               authors,
+              Changes::bytesOf,
               (header, event) -> event.isDelete() ? header.zxid() : 0,
               (session, event) -> text.of(event),
               ChangeJson::of)) {
@@ -115,22 +122,27 @@ public final class HistoryCommand implements Callable<Integer> {
   /** Prints changes in batches, so that the members are asked once for many authors. */
   private final class Printer<T> implements Changes.Listener<T>, AutoCloseable {
     private static final int BATCH = 100;
+    private static final int BATCH_BYTES = 1 << 20;
 
     private final PrintStream out;
     private final Authors authors;
+    private final ToLongFunction<T> size;
     private final ToLongBiFunction<TxnHeader, T> authorId;
     private final BiFunction<Long, T, String> text;
     private final BiFunction<TxnHeader, T, Record> object;
     private final List<Map.Entry<TxnHeader, T>> batch = new ArrayList<>();
+    private long batchBytes;
 
     Printer(
         PrintStream out,
         Authors authors,
+        ToLongFunction<T> size,
         ToLongBiFunction<TxnHeader, T> authorId,
         BiFunction<Long, T, String> text,
         BiFunction<TxnHeader, T, Record> object) {
       this.out = out;
       this.authors = authors;
+      this.size = size;
       this.authorId = authorId;
       this.object = object;
       this.text = text;
@@ -140,7 +152,8 @@ public final class HistoryCommand implements Callable<Integer> {
     public void changed(TxnHeader header, T change) {
       batch.add(Map.entry(header, change));
       hasPrinted = true;
-      if (batch.size() == BATCH) {
+      batchBytes += size.applyAsLong(change);
+      if (batch.size() == BATCH || batchBytes > BATCH_BYTES) {
         flush();
       }
     }
@@ -152,6 +165,7 @@ public final class HistoryCommand implements Callable<Integer> {
               .toList());
       batch.forEach(each -> out.println(line(each.getKey(), each.getValue())));
       batch.clear();
+      batchBytes = 0;
       out.flush();
     }
 

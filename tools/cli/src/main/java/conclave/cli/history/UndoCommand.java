@@ -147,8 +147,7 @@ public final class UndoCommand implements Callable<Integer> {
     try (PastSubtree past = PastSubtree.of(state, top, Memory.UNLIMITED);
         ConclaveClient client = TargetOptions.connect(target)) {
       state.release();
-      RecursiveDeletions.find(source.open(), top, Memory.UNLIMITED)
-          .warningAt(state.lastAppliedZxid())
+      RecursiveDeletions.warningAt(source.open(), top, state.lastAppliedZxid())
           .map(VisibleText::of)
           .ifPresent(System.err::println);
       TreeSession tree = DirectSession.of(target, client, progress::showCount);

@@ -7,10 +7,10 @@ import conclave.admin.keys.KeyImport;
 import conclave.admin.keys.KeyImport.Existing;
 import conclave.admin.keys.KeyText;
 import conclave.admin.subtree.Memory;
-import conclave.admin.subtree.Spool;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.KeyFailure;
+import conclave.cli.common.ValueFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -32,7 +32,6 @@ import picocli.CommandLine.Parameters;
       "  conclave key import -u --dry-run config.json /staging/config/"
     })
 final class KeyImportCommand extends KeySubcommand {
-  private static final int PART_BYTES = 64 << 10;
 
   @Parameters(
       index = "0",
@@ -63,22 +62,15 @@ final class KeyImportCommand extends KeySubcommand {
     if (overwrites && skips) {
       throw new CommandFailure(ExitCode.USAGE, "Use either -u or --skip-existing.");
     }
-    // The import reads several times, and a pipe can be read only once. A file might change.
-    try (Spool copy = new Spool(Memory.UNLIMITED);
-        InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
-      for (byte[] part = in.readNBytes(PART_BYTES);
-          part.length > 0;
-          part = in.readNBytes(PART_BYTES)) {
-        copy.add(part);
-      }
-      importAll(client, KeyExport.read(copy::concatenated), out);
+    try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file));
+        KeyExport export = KeyExport.read(in, Memory.UNLIMITED)) {
+      importAll(client, export, out);
     } catch (IOException e) {
-      throw KeyFiles.unreadable(file, e);
+      throw ValueFile.unreadable(file, e);
     }
   }
 
-  private void importAll(KeyClient client, KeyExport export, KeyOutput out)
-      throws IOException, CommandFailure {
+  private void importAll(KeyClient client, KeyExport export, KeyOutput out) throws CommandFailure {
     KeyImport work =
         new KeyImport(
             client,

@@ -8,11 +8,9 @@ import conclave.admin.keys.KeyJson;
 import conclave.admin.keys.KeyText;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
+import conclave.cli.common.ValueFile;
 import conclave.keyspace.KeyRange;
 import conclave.keyspace.KeyValue;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -124,15 +122,7 @@ final class KeyPutCommand extends KeySubcommand {
   }
 
   private byte[] read() throws CommandFailure {
-    byte[] bytes;
-    try {
-      bytes =
-          file == null || file.equals("-")
-              ? System.in.readAllBytes()
-              : Files.readAllBytes(Path.of(file));
-    } catch (IOException e) {
-      throw KeyFiles.unreadable(file == null ? "-" : file, e);
-    }
+    byte[] bytes = ValueFile.read(file == null ? "-" : file);
     // An unset variable in a script must not erase the value.
     if (file == null && bytes.length == 0) {
       throw new CommandFailure(

@@ -1,6 +1,6 @@
 package conclave.cli.secure;
 
-import static conclave.server.host.ShellWords.quoted;
+import static conclave.protocol.ShellWords.quoted;
 
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;

@@ -1,6 +1,6 @@
 package conclave.cli.secure;
 
-import static conclave.server.host.ShellWords.quoted;
+import static conclave.protocol.ShellWords.quoted;
 
 import conclave.admin.keys.KeyException;
 import conclave.admin.subtree.SubtreeException;

@@ -14,9 +14,7 @@ import conclave.cli.shell.session.Shell;
 import conclave.cli.shell.terminal.Console;
 import conclave.cli.shell.terminal.PipeConsole;
 import conclave.protocol.FileText;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -64,6 +62,8 @@ import picocli.CommandLine.Parameters;
       "  conclave shell --json -e 'get /config' | jq .data"
     })
 public final class ShellEntry implements Callable<Integer> {
+  private static final int MOST_UNKNOWN_LINES = 100;
+
   @Parameters(
       arity = "0..*",
       paramLabel = "HOSTS|COMMAND",
@@ -207,19 +207,23 @@ public final class ShellEntry implements Callable<Integer> {
       return result;
     }
     // Each line is decoded by itself, so that the others still run.
-    BufferedReader in =
-        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.ISO_8859_1));
-    int number = 0;
-    for (String raw = in.readLine(); raw != null && !shell.isOver(); raw = in.readLine()) {
-      number++;
-      byte[] bytes = raw.getBytes(StandardCharsets.ISO_8859_1);
+    ScriptLines in = new ScriptLines(System.in);
+    int unknown = 0;
+    for (byte[] bytes = in.next(); bytes != null && !shell.isOver(); bytes = in.next()) {
       String text = new String(bytes, StandardCharsets.UTF_8);
       // In any line, because scripts may be concatenated files.
       String line = FileText.withoutMark(text);
-      int code =
-          Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))
-              ? shell.execute(line)
-              : shell.refuseUndecoded(line, "Line " + number);
+      boolean isText = Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8));
+      int code = isText ? shell.execute(line) : shell.refuseUndecoded(line, "Line " + in.number());
+      if (Shell.isCommand(line) && (!isText || code != ExitCode.USAGE)) {
+        unknown = !isText || code == Shell.UNKNOWN_COMMAND ? unknown + 1 : 0;
+      }
+      if (unknown == MOST_UNKNOWN_LINES) {
+        throw new CommandFailure(
+            ExitCode.USAGE,
+            "Stopped at line %s: %s lines in a row are not commands. Is this the right file?"
+                .formatted(in.number(), unknown));
+      }
       result = combine(result, code, line, shell);
     }
     return result;

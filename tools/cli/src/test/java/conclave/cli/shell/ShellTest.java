@@ -7,6 +7,7 @@ import conclave.cli.common.ExitCode;
 import conclave.cli.shell.session.Format;
 import conclave.cli.shell.session.Shell;
 import conclave.cli.shell.terminal.Console;
+import conclave.harness.CpuTime;
 import conclave.harness.FreePorts;
 import conclave.testkit.ConclaveExtension;
 import conclave.testkit.TestServer;
@@ -557,5 +558,40 @@ class ShellTest {
 
   private static List<String> texts(List<Completion.Suggestion> suggestions) {
     return suggestions.stream().map(Completion.Suggestion::text).toList();
+  }
+
+  @Test
+  void editTakesAnyName() {
+    environment.put("EDITOR", "the-editor --wait");
+    String path = "/" + "né".repeat(150);
+    run("create " + path);
+    newText = "after";
+    assertThat(run("edit " + path)).containsExactly("Set " + path + ", version 1.");
+  }
+
+  @Test
+  void findDoesNotBacktrack() throws Exception {
+    run("create /" + "a".repeat(70));
+    CpuTime.Work stars = () -> assertThat(run("find -name *a*a*a*a*a*a*b")).isEmpty();
+    assertThat(CpuTime.ratio(stars, () -> run("find -name *b"))).isLessThan(10);
+    run("create /abcabd.x");
+    for (String glob : List.of("*ab?.x", "a*b*d*", "**", "*.?", "abcabd.x", "?*?", "*ab*ab*")) {
+      assertThat(run("find -name " + glob)).as(glob).contains("/abcabd.x");
+    }
+    for (String glob : List.of("*ab", "b*", "*ab*ab*ab*", "abcabd.", "*d*c*", "*.x*x")) {
+      assertThat(run("find -name " + glob)).as(glob).doesNotContain("/abcabd.x");
+    }
+  }
+
+  @Test
+  void hintsQuoteTheirPaths() {
+    String quoted = "'/a b;echo $(id)'";
+    run("create " + quoted);
+    run("create '/a b;echo $(id)/c'");
+    assertThat(failing(ExitCode.REFUSED, "create " + quoted)).contains("set " + quoted + " DATA");
+    assertThat(failing(ExitCode.REFUSED, "delete " + quoted)).contains("deleteall " + quoted);
+    assertThat(failing(ExitCode.REFUSED, "set -v 7 " + quoted + " x")).contains("stat " + quoted);
+    run("create /it's");
+    assertThat(failing(ExitCode.REFUSED, "create /it's")).contains("set PATH DATA");
   }
 }

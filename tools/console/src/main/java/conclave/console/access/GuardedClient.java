@@ -302,7 +302,20 @@ public final class GuardedClient {
   /** Returns the path itself, or its nearest ancestor that exists. */
   public CompletableFuture<String> nearestExisting(String path) {
     return exists(path)
-        .thenCompose(found -> found ? completedFuture(path) : nearestExisting(Paths.parent(path)));
+        .thenCompose(found -> found ? completedFuture(path) : nearestExisting(Paths.ROOT, path));
+  }
+
+  /** Searches by halves, between an ancestor that exists and a znode that is missing. */
+  private CompletableFuture<String> nearestExisting(String existing, String missing) {
+    int end = missing.lastIndexOf('/', (existing.length() + missing.length()) / 2);
+    end = end > existing.length() ? end : missing.indexOf('/', existing.length() + 1);
+    if (end < 0) {
+      return completedFuture(existing);
+    }
+    String between = missing.substring(0, end);
+    return exists(between)
+        .thenCompose(found ->
+            found ? nearestExisting(between, missing) : nearestExisting(existing, between));
   }
 
   /** Makes the result empty if the znode is missing, or the visitor may not read it. */

@@ -43,7 +43,7 @@ public final class GuardedWriter {
     return counted(
         writes.size(),
         () -> {
-          checkSize(writes);
+          checkSize(Write.requestBytes(writes));
           checkPermissions(writes);
           Write.SetData set = Write.loneSetData(writes);
           if (set != null && !accepts(Write.OVERHEAD_BYTES + set.bytes())) {
@@ -69,7 +69,7 @@ public final class GuardedWriter {
     return counted(
         1,
         () -> {
-          checkSize(List.of(Write.Create.persistent(path, null, acl)));
+          checkSize(Write.requestBytes(List.of(Write.Create.persistent(path, null, acl))));
           reader.require(path, Acl.ADMIN).join();
           reader.requireUnreserved(path, Acl.ADMIN).join();
           return await(client.setAcl(path, expand(acl, path), aversion)).orThrow();
@@ -80,8 +80,12 @@ public final class GuardedWriter {
   public List<Write> missingAncestors(String path, List<Acl> acl) {
     String existing = reader.nearestExisting(Paths.parent(path)).join();
     List<Write> missing = new ArrayList<>();
+    long bytes = 0;
     for (String above = Paths.parent(path); !above.equals(existing); above = Paths.parent(above)) {
-      missing.add(0, Write.Create.persistent(above, null, acl));
+      missing.addFirst(Write.Create.persistent(above, null, acl));
+      // All these paths together grow with the square of the depth.
+      bytes += missing.getFirst().bytes();
+      checkSize(bytes);
     }
     return missing;
   }
@@ -156,8 +160,8 @@ public final class GuardedWriter {
   }
 
   /** A server would close the connection, which other visitors share. */
-  private void checkSize(List<Write> writes) {
-    if (!accepts(Write.requestBytes(writes))) {
+  private void checkSize(long requestBytes) {
+    if (!accepts(requestBytes)) {
       throw Kind.TOO_LARGE
           .because(
               "The servers accept "

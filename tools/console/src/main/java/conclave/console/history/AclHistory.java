@@ -1,9 +1,6 @@
 package conclave.console.history;
 
-import conclave.console.access.GuardedClient;
 import conclave.console.access.Identities;
-import conclave.console.web.Kind;
-import conclave.console.web.Problem;
 import conclave.history.Changes;
 import conclave.protocol.Acl;
 import conclave.protocol.PathMap;
@@ -11,9 +8,7 @@ import conclave.protocol.Paths;
 import conclave.protocol.TxnHeader;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
@@ -71,7 +66,7 @@ final class AclHistory implements Changes.Listener<Changes.OfZnode> {
         && wasReadable(change.path(), change.after().acl(), zxid);
   }
 
-  /** Ancestors that are still closed don't count here; see {@link #isReadableNow}. */
+  /** Ancestors that are still closed don't count here; see {@link CurrentAccess}. */
   boolean wasReadable(String path, List<Acl> acl, long sinceZxid) {
     if (!path.equals(Paths.ROOT)
         && closedUntil.atAndAbove(Paths.parent(path)).stream()
@@ -79,14 +74,5 @@ final class AclHistory implements Changes.Listener<Changes.OfZnode> {
       return false;
     }
     return ids.isGranted(acl, Acl.READ) && !protectedLater.contains(path);
-  }
-
-  /** Whether the visitor may read the znode and list its ancestors, as far as these exist. */
-  static CompletableFuture<Boolean> isReadableNow(GuardedClient client, String path) {
-    var readable =
-        client
-            .requireListable(Paths.ROOT, path)
-            .thenCompose(listable -> Problem.tolerating(client.stat(path), Kind.NO_NODE));
-    return Problem.tolerating(readable, Kind.FORBIDDEN).thenApply(Optional::isPresent);
   }
 }

@@ -9,12 +9,16 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the newest changes before a cursor, while a replay passes all from the oldest on. */
+/**
+ * Keeps the newest changes before a cursor, while a replay passes all from the oldest on. With a
+ * cursor, it also keeps changes for the following pages.
+ */
 final class ChangePage<T> {
   private static final long MOST_BYTES = 4 << 20;
 
@@ -34,9 +38,10 @@ final class ChangePage<T> {
   private final Deque<Entry<T>> newestFirst = new ArrayDeque<>();
   private final List<String> notes = new ArrayList<>();
   private final int limit;
+  private final long aheadBytes;
   private final @Nullable String before;
   private final @Nullable Long atZxid;
-  private final ToIntFunction<T> size;
+  private final ToLongFunction<T> size;
   private @Nullable Entry<T> previous;
   private long bytes;
   private boolean hasOlder;
@@ -44,9 +49,16 @@ final class ChangePage<T> {
 
   /**
    * @param atZxid the last transaction in which a row may begin; null for any
+   * @param aheadBytes the memory that it may fill beyond the limit
    */
-  ChangePage(int limit, @Nullable String before, @Nullable Long atZxid, ToIntFunction<T> size) {
+  ChangePage(
+      int limit,
+      long aheadBytes,
+      @Nullable String before,
+      @Nullable Long atZxid,
+      ToLongFunction<T> size) {
     this.limit = limit;
+    this.aheadBytes = aheadBytes;
     this.before = before;
     this.atZxid = atZxid;
     this.size = size;
@@ -66,11 +78,20 @@ final class ChangePage<T> {
       return;
     }
     newestFirst.addFirst(entry);
-    bytes += size.applyAsInt(row.change());
-    while (newestFirst.size() > limit || bytes > MOST_BYTES && newestFirst.size() > 1) {
-      bytes -= size.applyAsInt(newestFirst.removeLast().change());
+    bytes += size.applyAsLong(row.change());
+    while (bytes > aheadBytes && !fits(newestFirst.size(), bytes, limit)) {
+      bytes -= size.applyAsLong(newestFirst.removeLast().change());
       hasOlder = true;
     }
+  }
+
+  private static boolean fits(int entries, long bytes, int limit) {
+    return entries <= 1 || entries <= limit && bytes <= MOST_BYTES;
+  }
+
+  /** Whether the remaining changes fill a page, or are the oldest ones. */
+  boolean hasPage(int count) {
+    return !hasOlder || newestFirst.size() >= count || bytes > MOST_BYTES;
   }
 
   void unknown(long afterZxid, long upToZxid) {
@@ -95,14 +116,38 @@ final class ChangePage<T> {
       @Nullable String next,
       @OmitNull @Nullable String atZxid) {}
 
-  Page page(Predicate<Entry<T>> isVisible, Function<Entry<T>, Object> json) {
-    List<Object> changes = newestFirst.stream().filter(isVisible).map(json).toList();
+  /**
+   * Removes the newest changes, and returns them as a page.
+   *
+   * @param onNext gets the cursor of the next page, if there is one
+   */
+  Page take(
+      int count,
+      UnaryOperator<List<Entry<T>>> visible,
+      Function<Entry<T>, Object> json,
+      Consumer<String> onNext) {
+    List<Entry<T>> taken = new ArrayList<>();
+    long takenBytes = 0;
+    while (!newestFirst.isEmpty()) {
+      long more = size.applyAsLong(newestFirst.getFirst().change());
+      if (!fits(taken.size() + 1, takenBytes + more, count)) {
+        break;
+      }
+      taken.add(newestFirst.removeFirst());
+      takenBytes += more;
+    }
+    bytes -= takenBytes;
+    List<Object> changes = visible.apply(taken).stream().map(json).toList();
+    String next = hasOlder || !newestFirst.isEmpty() ? taken.getLast().cursor() : null;
+    if (next != null) {
+      onNext.accept(next);
+    }
     return Replies.ok(
         new Shown(
             changes,
-            newestFirst.size() - changes.size(),
+            taken.size() - changes.size(),
             notes,
-            hasOlder ? newestFirst.getLast().cursor() : null,
+            next,
             atZxid == null ? null : Replies.hex(atZxid)));
   }
 }

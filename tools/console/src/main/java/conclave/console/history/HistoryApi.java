@@ -7,6 +7,8 @@ import conclave.admin.text.Moment;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.Identities;
 import conclave.console.web.Call;
+import conclave.console.web.Continuations;
+import conclave.console.web.Continuations.Read;
 import conclave.console.web.Fields;
 import conclave.console.web.Kind;
 import conclave.console.web.Replies;
@@ -18,6 +20,7 @@ import conclave.history.HistoryException;
 import conclave.history.RecursiveDeletions;
 import conclave.http.Page;
 import conclave.keyspace.Event;
+import conclave.keyspace.KeyRange;
 import conclave.keyspace.KeyValue;
 import conclave.protocol.Acl;
 import conclave.protocol.Paths;
@@ -27,31 +30,85 @@ import conclave.report.json.OmitNull;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lists the changes of znodes and keys, newest first.
- *
- * @param ensembleZxid returns the ensemble's last zxid, or 0; it blocks
- */
-public record HistoryApi(Past past, LongSupplier ensembleZxid) {
-  public void addTo(Router router) {
-    past.add(router, "readHistory", this::ofZnodes);
-    past.add(router, "readKeyHistory", (call, archive, client) -> ofKeys(call, archive));
+/** Lists the changes of znodes and keys, newest first. */
+public final class HistoryApi {
+  private static final long MOST_AHEAD_BYTES = 64 << 20;
+
+  private final Past past;
+  private final LongSupplier ensembleZxid;
+  private final Continuations<Replayed<Changes.OfZnode>> ofZnodes = new Continuations<>();
+  private final Continuations<Replayed<Event>> ofKeys = new Continuations<>();
+
+  /** The result of a replay, with what it has shown about the visitor's permissions. */
+  private record Replayed<T>(ChangePage<T> changes, Predicate<ChangePage.Entry<T>> wasReadable) {}
+
+  private interface Replay<T> {
+    Replayed<T> run() throws HistoryException;
   }
 
-  private static <T> ChangePage<T> newPage(Call call, Archive archive, ToIntFunction<T> size)
+  /**
+   * @param ensembleZxid returns the ensemble's last zxid, or 0; it blocks
+   */
+  public HistoryApi(Past past, LongSupplier ensembleZxid) {
+    this.past = past;
+    this.ensembleZxid = ensembleZxid;
+  }
+
+  public void addTo(Router router) {
+    past.add(router, "readHistory", this::ofZnodes);
+    past.add(router, "readKeyHistory", this::ofKeys);
+  }
+
+  private static <T> ChangePage<T> newPage(Call call, Archive archive, ToLongFunction<T> size)
       throws HistoryException {
     Fields query = call.query();
+    // Most visitors read only the first page.
+    long aheadBytes =
+        query.has("after") ? Math.min(MOST_AHEAD_BYTES, call.memory().limitBytes() / 4) : 0;
     return new ChangePage<>(
         call.limit(),
+        call.memory().tryReserve(aheadBytes) ? aheadBytes : 0,
         query.has("after") ? query.text("after") : null,
         query.has("at") ? zxidAt(archive, query) : null,
         size);
+  }
+
+  /** Cuts a page from the replay of the previous page, or from a new one. */
+  private static <T> Page page(
+      Call call,
+      Identities ids,
+      Continuations<Replayed<T>> listings,
+      Replay<T> replay,
+      UnaryOperator<List<ChangePage.Entry<T>>> readableNow,
+      Function<ChangePage.Entry<T>, Object> json)
+      throws HistoryException {
+    Map<?, ?> selection = new HashMap<>(call.query().members());
+    selection.keySet().removeAll(List.of("after", "limit"));
+    Function<String, Object> key = after -> List.of(call.uncheckedPath(), selection, ids, after);
+    Read<Replayed<T>> known = listings.take(key.apply(call.query().text("after", "")));
+    Read<Replayed<T>> read =
+        known != null && known.value().changes.hasPage(call.limit())
+            ? known
+            : new Read<>(replay.run());
+    return read.value()
+        .changes
+        .take(
+            call.limit(),
+            entries ->
+                readableNow.apply(entries.stream().filter(read.value().wasReadable).toList()),
+            json,
+            next -> listings.put(key.apply(next), read));
   }
 
   private static long zxidAt(Archive archive, Fields query) throws HistoryException {
@@ -68,15 +125,33 @@ public record HistoryApi(Past past, LongSupplier ensembleZxid) {
   }
 
   private Page ofZnodes(Call call, Archive archive, GuardedClient client) throws HistoryException {
+    Identities ids = client.identities().join();
+    client.requireReach(call.path()).join();
+    return page(
+        call,
+        ids,
+        ofZnodes,
+        () -> replayZnodes(call, archive, ids),
+        entries -> {
+          Set<String> readable =
+              new CurrentAccess(client)
+                  .readableOf(entries.stream().map(each -> each.change().path()));
+          return entries.stream().filter(each -> readable.contains(each.change().path())).toList();
+        },
+        entry ->
+            json(
+                entry,
+                Replies.word(entry.change().operation()),
+                true,
+                content(ids, entry.change().before()),
+                content(ids, entry.change().after())));
+  }
+
+  private Replayed<Changes.OfZnode> replayZnodes(Call call, Archive archive, Identities ids)
+      throws HistoryException {
     String top = call.path();
     boolean isRecursive = call.isSet("recursive");
-    Identities ids = client.identities().join();
-    ChangePage<Changes.OfZnode> changes =
-        newPage(
-            call,
-            archive,
-            change -> length(change.before().data()) + length(change.after().data()));
-    client.requireReach(top).join();
+    ChangePage<Changes.OfZnode> changes = newPage(call, archive, Changes::bytesOf);
     RecursiveDeletions deletions =
         call.isSet("grouped") ? RecursiveDeletions.find(archive, top, call.memory()) : null;
     Predicate<String> isExamined =
@@ -97,29 +172,29 @@ public record HistoryApi(Past past, LongSupplier ensembleZxid) {
         isExamined.or(path -> TreePaths.contains(path, top) || path.equals(Paths.ZOOKEEPER)),
         acls);
     reach.shortfall().ifPresent(changes::note);
-    return changes.page(
-        entry ->
-            acls.wasReadable(entry.change(), entry.header().zxid())
-                && AclHistory.isReadableNow(client, entry.change().path()).join(),
-        entry ->
-            json(
-                entry,
-                Replies.word(entry.change().operation()),
-                true,
-                content(ids, entry.change().before()),
-                content(ids, entry.change().after())));
+    return new Replayed<>(
+        changes, entry -> acls.wasReadable(entry.change(), entry.header().zxid()));
   }
 
-  private Page ofKeys(Call call, Archive archive) throws HistoryException {
-    ChangePage<Event> changes =
-        newPage(call, archive, event -> length(event.kv().value()) + length(previous(event)));
+  private Replayed<Event> replayKeys(Call call, Archive archive, KeyRange range)
+      throws HistoryException {
+    ChangePage<Event> changes = newPage(call, archive, Changes::bytesOf);
     ReachOfArchive reach = new ReachOfArchive(archive, ensembleZxid.getAsLong());
     Rows.OfKeys rows = new Rows.OfKeys(changes, call.isSet("grouped"));
-    Changes.ofKeys(reach, past.keys(call), rows);
+    Changes.ofKeys(reach, range, rows);
     rows.flush();
     reach.shortfall().ifPresent(changes::note);
-    return changes.page(
-        event -> true,
+    return new Replayed<>(changes, entry -> true);
+  }
+
+  private Page ofKeys(Call call, Archive archive, GuardedClient client) throws HistoryException {
+    KeyRange range = past.keys(call);
+    return page(
+        call,
+        client.identities().join(),
+        ofKeys,
+        () -> replayKeys(call, archive, range),
+        entries -> entries,
         entry -> {
           Event event = entry.change();
           byte[] before = previous(event);
@@ -136,10 +211,6 @@ public record HistoryApi(Past past, LongSupplier ensembleZxid) {
   private static byte @Nullable [] previous(Event event) {
     KeyValue previous = event.previous();
     return previous == null ? null : previous.value();
-  }
-
-  private static int length(byte @Nullable [] data) {
-    return data == null ? 0 : data.length;
   }
 
   private record Change(

@@ -84,8 +84,7 @@ public record UndoApi(Past past, Visitors visitors, WithdrawalCheck withdrawals)
       return PastSubtree.asDeleted(
           archive, state, call.query().hex("deletedUpTo"), call.path(), call.memory());
     }
-    RecursiveDeletions.find(archive, call.path(), call.memory())
-        .warningAt(state.lastAppliedZxid())
+    RecursiveDeletions.warningAt(archive, call.path(), state.lastAppliedZxid())
         .ifPresent(notes::add);
     return PastSubtree.of(state, call.path(), call.memory());
   }
@@ -163,8 +162,8 @@ public record UndoApi(Past past, Visitors visitors, WithdrawalCheck withdrawals)
         }
       }
     }
-    return skipped(plan).keySet().stream()
-        .allMatch(path -> AclHistory.isReadableNow(client, path).join());
+    CurrentAccess access = new CurrentAccess(client);
+    return skipped(plan).keySet().stream().allMatch(path -> access.isReadable(path).join());
   }
 
   private Page undo(Call call, Archive archive) throws HistoryException {

@@ -106,8 +106,7 @@ public record PrefixApi(Gateway gateway) {
     boolean isDryRun = call.isSet("dryRun");
     call.audit().add(isDryRun ? "planImportKeys" : "importKeys", prefix);
     Existing policy = call.query().choice("existing", Existing.FAIL);
-    try {
-      KeyExport file = KeyExport.read(() -> new ByteArrayInputStream(call.body()));
+    try (KeyExport file = KeyExport.read(new ByteArrayInputStream(call.body()), call.memory())) {
       KeyImport work = new KeyImport(gateway.keys(call), file, KeyText.parse(prefix), policy);
       try {
         return Replies.json(200, isDryRun ? plan(work) : work.runKeyByKey());
@@ -121,7 +120,7 @@ public record PrefixApi(Gateway gateway) {
 
   private record Plan(@Inline KeyImport.Result counts, List<StepJson> steps, long total) {}
 
-  private static Plan plan(KeyImport work) throws IOException {
+  private static Plan plan(KeyImport work) {
     List<StepJson> steps = new ArrayList<>();
     KeyImport.Result result =
         work.plan((action, key) -> {

@@ -113,6 +113,7 @@ public final class Call {
   }
 
   public Fields json() {
+    memory.reserve(Json.bytesOfValues(body, body.length));
     return Fields.parse(text());
   }
 

@@ -1,7 +1,6 @@
 package conclave.console.web;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import conclave.admin.text.DataJson;
 import conclave.report.json.Json;
 import java.util.Base64;
 import java.util.List;
@@ -121,10 +120,11 @@ public record Fields(Map<?, ?> members) {
     if (!has("data")) {
       return has("dataBase64") ? base64("dataBase64") : null;
     }
-    if (has("dataBase64") || !UTF_8.newEncoder().canEncode(text("data"))) {
+    byte[] data = DataJson.bytes(text("data"));
+    if (has("dataBase64") || data == null) {
       throw wrong("data", "valid Unicode, and not be combined with dataBase64");
     }
-    return text("data").getBytes(UTF_8);
+    return data;
   }
 
   /** Returns an object; a missing one is empty. */

@@ -12,6 +12,7 @@ import conclave.client.TooLargeException;
 import conclave.http.Page;
 import conclave.keyspace.Refusal;
 import conclave.protocol.ErrorCode;
+import conclave.protocol.Excerpt;
 import conclave.protocol.SequenceCounter;
 import conclave.report.json.Inline;
 import conclave.report.json.Json;
@@ -34,7 +35,7 @@ public final class Problem extends RuntimeException {
   private final Map<String, Object> members;
 
   Problem(Kind kind, String detail, Map<String, Object> members) {
-    super(detail, null, false, false);
+    super(Excerpt.of(detail), null, false, false);
     this.kind = kind;
     this.members = members;
   }

@@ -7,6 +7,8 @@ import conclave.console.format.NameOrder;
 import conclave.console.format.TextMatch;
 import conclave.console.web.Call;
 import conclave.console.web.CallMemory;
+import conclave.console.web.Continuations;
+import conclave.console.web.Continuations.Read;
 import conclave.console.web.Limits;
 import conclave.console.web.Replies;
 import conclave.console.web.Router;
@@ -30,6 +32,11 @@ public final class ChildrenApi {
    */
   private SoftReference<@Nullable Listing> lastLong = new SoftReference<>(null);
 
+  /** The windows of listings in progress, which continue although the children change. */
+  private final Continuations<NameWindow> listings = new Continuations<>();
+
+  private record Cursor(String path, String part, NameOrder order, String after) {}
+
   public ChildrenApi(Visitors visitors) {
     this.visitors = visitors;
   }
@@ -44,27 +51,33 @@ public final class ChildrenApi {
     String path = call.path();
     GuardedClient client = ZnodeApi.forRead(visitors, call).join();
     String after = call.query().text("after", "");
-    NameWindow window =
-        window(
-            client,
-            path,
-            call.query().text("contains", ""),
-            call.query().choice("order", NameOrder.LEXICAL),
-            after,
-            call.limit(),
-            call.memory());
+    String part = call.query().text("contains", "");
+    NameOrder order = call.query().choice("order", NameOrder.LEXICAL);
+    Stat stat = client.stat(path).join();
+    Read<NameWindow> read = listings.take(new Cursor(path, part, order, after));
+    // The last page has all new children, for clients that ask for the names after the last one.
+    if (read == null
+        || ZnodeApi.isLinearizable(call)
+        || read.value().indexAfter(after) + call.limit() >= read.value().names().size()) {
+      read = new Read<>(window(client, stat, new Cursor(path, part, order, after), call));
+    }
+    NameWindow window = read.value();
     List<String> names = window.names();
     int from = window.indexAfter(after);
     int to = Math.min(names.size(), from + call.limit());
     call.memory()
         .reserve(CallMemory.JSON_COPIES * CallMemory.bytesOfPaths(path, names.subList(from, to)));
     var children = names.subList(from, to).stream().map(name -> child(client, path, name)).toList();
+    String next = window.offset() + to < window.total() ? names.get(to - 1) : null;
+    if (next != null && stat.numChildren() > Limits.PAGE_ITEMS) {
+      listings.put(new Cursor(path, part, order, next), read);
+    }
     return Replies.ok(
         new Children(
             children.stream().map(CompletableFuture::join).toList(),
             window.total(),
             window.offset() + from,
-            window.offset() + to < window.total() ? names.get(to - 1) : null));
+            next));
   }
 
   private record Child(String name, ZnodeJson.@Nullable ShownStat stat) {}
@@ -74,36 +87,32 @@ public final class ChildrenApi {
         .thenApply(stat -> new Child(name, ZnodeJson.stat(stat.orElse(null))));
   }
 
-  private NameWindow window(
-      GuardedClient client,
-      String path,
-      String part,
-      NameOrder order,
-      String after,
-      int count,
-      CallMemory memory) {
-    Predicate<String> wanted = part.isEmpty() ? name -> true : new TextMatch(part)::isIn;
-    Stat stat = client.stat(path).join();
+  private NameWindow window(GuardedClient client, Stat stat, Cursor at, Call call) {
+    Predicate<String> wanted = at.part.isEmpty() ? name -> true : new TextMatch(at.part)::isIn;
     if (stat.numChildren() <= Limits.PAGE_ITEMS) {
       return NameWindow.read(
-          client.firstPage(path, NameWindow.PAGE).join(), order, after, wanted, memory);
+          client.firstPage(at.path, NameWindow.PAGE).join(),
+          at.order,
+          at.after,
+          wanted,
+          call.memory());
     }
     // One at a time, which bounds the memory for long lists.
     synchronized (this) {
       Listing known = lastLong.get();
       if (known == null
-          || !known.path().equals(path)
+          || !known.path().equals(at.path)
           || known.pzxid() != stat.pzxid()
-          || !known.part().equals(part)
-          || known.window().order() != order
-          || !known.window().covers(after, count)) {
-        ChildPage first = client.firstPage(path, NameWindow.PAGE).join();
+          || !known.part().equals(at.part)
+          || known.window().order() != at.order
+          || !known.window().covers(at.after, call.limit())) {
+        ChildPage first = client.firstPage(at.path, NameWindow.PAGE).join();
         known =
             new Listing(
-                path,
+                at.path,
                 first.stat().pzxid(),
-                part,
-                NameWindow.read(first, order, after, wanted, memory));
+                at.part,
+                NameWindow.read(first, at.order, at.after, wanted, call.memory()));
         lastLong = new SoftReference<>(known);
       }
       return known.window();

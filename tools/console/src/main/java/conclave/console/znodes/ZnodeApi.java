@@ -57,9 +57,13 @@ public final class ZnodeApi {
 
   /** Returns the client when its server is as current as the parameter {@code consistency} asks. */
   static CompletableFuture<GuardedClient> forRead(Visitors visitors, Call call) {
-    return call.query().choice("consistency", Consistency.SEQUENTIAL) == Consistency.SEQUENTIAL
-        ? visitors.connect(call)
-        : visitors.connect(call).thenCompose(client -> client.sync().thenApply(synced -> client));
+    return isLinearizable(call)
+        ? visitors.connect(call).thenCompose(client -> client.sync().thenApply(synced -> client))
+        : visitors.connect(call);
+  }
+
+  static boolean isLinearizable(Call call) {
+    return call.query().choice("consistency", Consistency.SEQUENTIAL) == Consistency.LINEARIZABLE;
   }
 
   private CompletableFuture<Page> read(Call call) {

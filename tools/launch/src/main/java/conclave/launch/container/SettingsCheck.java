@@ -1,5 +1,6 @@
 package conclave.launch.container;
 
+import conclave.http.TextFiles;
 import conclave.launch.LaunchException;
 import conclave.server.auth.ClientTls;
 import conclave.server.auth.QuorumSasl;
@@ -21,7 +22,6 @@ import conclave.storage.recovery.Storage;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -149,8 +149,7 @@ public final class SettingsCheck {
   }
 
   private static boolean worksOffline(Path jaas) throws IOException {
-    return Files.exists(jaas)
-        && !Files.readString(jaas, StandardCharsets.ISO_8859_1).contains("Krb5LoginModule");
+    return Files.exists(jaas) && !TextFiles.latin1(jaas).contains("Krb5LoginModule");
   }
 
   private static void checkSasl(ServerConfig config) throws IOException {

@@ -1,7 +1,7 @@
 package conclave.launch.etcd;
 
 import conclave.launch.LaunchException;
-import conclave.server.host.ShellWords;
+import conclave.protocol.ShellWords;
 import conclave.storage.FileNames;
 import conclave.storage.directory.ServerPaths;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package conclave.launch.etcd;
 
 import conclave.launch.LaunchException;
+import conclave.protocol.ShellWords;
 import conclave.server.ExitCode;
 import conclave.server.config.Environment;
 import conclave.server.config.ServerConfig;
 import conclave.server.config.Settings;
 import conclave.server.config.StaticFile;
-import conclave.server.host.ShellWords;
 import conclave.storage.Disk;
 import conclave.storage.RealDisk;
 import conclave.storage.StorageException;

@@ -1,24 +1,24 @@
 package conclave.launch.etcd;
 
 import conclave.http.TextFiles;
+import conclave.http.YamlComposer;
 import conclave.launch.LaunchException;
 import conclave.server.ExitCode;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.constructor.StandardConstructor;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
@@ -27,6 +27,9 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 final class YamlFile {
   private static final String CLIENTS = "client-transport-security";
   private static final String PEERS = "peer-transport-security";
+
+  /** Two aliases can double the number of values. */
+  private static final int MAX_ALIASES = 10;
 
   private YamlFile() {}
 
@@ -53,11 +56,17 @@ final class YamlFile {
     String problem;
     try {
       LoadSettings settings =
-          LoadSettings.builder().setSchema(new CoreSchema()).setAllowDuplicateKeys(true).build();
-      String text = TextFiles.decode(Files.readAllBytes(Path.of(file)));
+          LoadSettings.builder()
+              .setSchema(new CoreSchema())
+              .setAllowDuplicateKeys(true)
+              .setMaxAliasesForCollections(MAX_ALIASES)
+              .build();
+      String text = TextFiles.decode(TextFiles.bytes(Path.of(file)));
       // etcd reads only the first document.
-      Iterator<Object> documents = new Load(settings).loadAllFromString(text).iterator();
-      return documents.hasNext() ? documents.next() : null;
+      YamlComposer documents = new YamlComposer(settings, text);
+      return documents.hasNext()
+          ? new StandardConstructor(settings).constructSingleDocument(Optional.of(documents.next()))
+          : null;
     } catch (NoSuchFileException e) {
       problem = " doesn't exist";
     } catch (CharacterCodingException e) {
@@ -69,7 +78,7 @@ final class YamlFile {
           e.getProblemMark().map(mark -> ", line " + (mark.getLine() + 1) + ",").orElse("");
       problem = line + " is not YAML: " + e.getProblem();
     } catch (YamlEngineException e) {
-      problem = " is not YAML: " + e.getMessage();
+      problem = " can't be read as YAML: " + e.getMessage();
     }
     throw new LaunchException(ExitCode.BAD_INVOCATION, file + problem + ".");
   }

@@ -8,7 +8,7 @@ import conclave.admin.keys.KeyUsers;
 import conclave.client.ConclaveClient;
 import conclave.keyspace.KeyRange;
 import conclave.launch.LaunchException;
-import conclave.server.host.ShellWords;
+import conclave.protocol.ShellWords;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,8 +43,8 @@ public final class AccessGrant {
         for (String path : paths) {
           for (String open : new SubtreeAccess(session.blocking(), name).grant(path)) {
             context.warn(
-                "Every application may change %s, and so replace %s. Close it: setAcl %1$s world:anyone:r"
-                    .formatted(open, path));
+                "Every application may change %s, and so replace %s. Close it: setAcl %s world:anyone:r"
+                    .formatted(open, path, ShellWords.quoted(open)));
           }
           client = folder.recordAccess(client, List.of(path), List.of());
           List<String> others = new SubtreeAccess(session.blocking(), name).othersAt(path);

@@ -12,6 +12,7 @@ import conclave.client.RefusedException;
 import conclave.launch.LaunchException;
 import conclave.launch.secure.EnsembleDescription.Standing;
 import conclave.protocol.MembershipText;
+import conclave.protocol.ShellWords;
 import conclave.protocol.security.Withdrawals;
 import conclave.report.PortFinding.Level;
 import java.io.IOException;
@@ -142,7 +143,7 @@ public final class FolderComparison {
         add(
             Level.WARNING,
             each.name() + " is no member, but its certificate can read all data",
-            "run \"conclave cert revoke " + each.name() + "\"");
+            "run \"conclave cert revoke " + ShellWords.quoted(each.name()) + "\"");
       }
     }
   }

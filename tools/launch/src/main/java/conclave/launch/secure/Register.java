@@ -223,7 +223,9 @@ record Register(Path directory) {
    */
   static <S, T> T read(Path file, Class<S> stored, Function<S, T> reader) throws IOException {
     try {
-      return reader.apply(Json.read(TextFiles.read(file).getBytes(StandardCharsets.UTF_8), stored));
+      return reader.apply(
+          Json.read(
+              TextFiles.decode(Files.readAllBytes(file)).getBytes(StandardCharsets.UTF_8), stored));
     } catch (IllegalArgumentException | DateTimeParseException e) {
       throw new IOException(file + " is damaged: " + e.getMessage(), e);
     }

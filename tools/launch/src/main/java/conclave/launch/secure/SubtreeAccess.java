@@ -6,6 +6,7 @@ import conclave.launch.LaunchException;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.Id;
+import conclave.protocol.ShellWords;
 import conclave.protocol.Stat;
 import conclave.protocol.tenant.TenantSpec;
 import conclave.server.ExitCode;
@@ -47,8 +48,12 @@ record SubtreeAccess(BlockingClient administrator, String application) {
     if (parents.isClosedForData()) {
       throw new LaunchException(
           ExitCode.BAD_INVOCATION,
-          "%s is private, and has data besides %s. To let all applications reach its open znodes, run \"conclave shell setAcl %1$s x509:CN=%3$s:cdrwa,world:anyone:r\". Or choose another --path."
-              .formatted(parents.closed(), path, Register.ADMINISTRATOR));
+          "%s is private, and has data besides %s. To let all applications reach its open znodes, run \"conclave shell setAcl %s x509:CN=%s:cdrwa,world:anyone:r\". Or choose another --path."
+              .formatted(
+                  parents.closed(),
+                  path,
+                  ShellWords.quoted(parents.closed()),
+                  Register.ADMINISTRATOR));
     }
     if (parents.closed() != null) {
       throw refusal(

@@ -13,7 +13,6 @@ import conclave.client.Node;
 import conclave.http.TextFiles;
 import conclave.protocol.FileText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -99,7 +98,7 @@ public final class ReconfigCommand implements ShellCommand {
   /** Returns the members in a file, in the format of a request. */
   public static String read(Path file) throws CommandFailure {
     try {
-      String text = TextFiles.decode(Files.readAllBytes(file));
+      String text = TextFiles.decode(TextFiles.bytes(file));
       // A line that isn't recognised would remove its server from the ensemble.
       String invisible = FileText.lineWithInvisible(text);
       if (invisible != null) {

@@ -4,6 +4,7 @@ import conclave.admin.subtree.TreeWalk;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.Explain;
+import conclave.cli.common.PathText;
 import conclave.client.ChildPage;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
@@ -68,14 +69,22 @@ public final class Refusals {
     return switch (e.error()) {
       case NO_NODE -> noNode(shell, e.op(), path);
       case NODE_EXISTS ->
-          "Node already exists: " + path + "; \"set " + path + " DATA\" changes its data.";
+          "Node already exists: "
+              + path
+              + "; \"set "
+              + PathText.inCommand(path)
+              + " DATA\" changes its data.";
       case NOT_EMPTY ->
-          "Node not empty: " + path + "; \"deleteall " + path + "\" deletes all below it too.";
+          "Node not empty: "
+              + path
+              + "; \"deleteall "
+              + PathText.inCommand(path)
+              + "\" deletes all below it too.";
       case BAD_VERSION ->
           "version No is not valid : "
               + path
               + "; the znode has a different version, which \"stat "
-              + path
+              + PathText.inCommand(path)
               + "\" shows.";
       case NO_AUTH ->
           "Insufficient permission : "

@@ -12,7 +12,10 @@ import conclave.client.Node;
 import conclave.client.Outcome;
 import conclave.protocol.Paths;
 import conclave.protocol.Stat;
+import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -95,11 +98,17 @@ public final class FindCommand implements ShellCommand {
 
   /** Converts a glob: * matches any text, ? any character. */
   private static Pattern pattern(String glob) {
-    StringBuilder regex = new StringBuilder();
-    for (char c : glob.toCharArray()) {
-      regex.append(c == '*' ? ".*" : c == '?' ? "." : Pattern.quote(String.valueOf(c)));
+    List<String> parts = Stream.of(glob.split("\\*", -1)).map(FindCommand::regex).toList();
+    StringBuilder regex = new StringBuilder(parts.getFirst());
+    for (int i = 1; i < parts.size(); i++) {
+      // The earliest place of a part is the best one, so an atomic group saves all backtracking.
+      regex.append(i < parts.size() - 1 ? "(?>.*?" + parts.get(i) + ")" : ".*" + parts.get(i));
     }
     return Pattern.compile(regex.toString(), Pattern.DOTALL);
+  }
+
+  private static String regex(String part) {
+    return Stream.of(part.split("\\?", -1)).map(Pattern::quote).collect(Collectors.joining("."));
   }
 
   /**

@@ -52,7 +52,10 @@ public final class EditCommand implements ShellCommand {
           path + " does not contain text; use \"get -b\" and \"set -b\" with base64.");
     }
     try {
-      Path file = Files.createTempFile(Paths.name(path) + "-", ".txt");
+      // File systems allow 255 bytes, and the locale may allow only ASCII.
+      String name = Paths.name(path).replaceAll("[^\\w.-]", "_");
+      Path file =
+          Files.createTempFile(name.substring(0, Math.min(name.length(), 100)) + "-", ".txt");
       Files.writeString(file, before, UTF_8);
       String after = edit(shell, file, before);
       if (after.equals(before)) {

@@ -32,13 +32,13 @@ public final class GetAclCommand implements ShellCommand {
     List<Acl> acl = shell.ask(client -> client.getAcl(path));
     Optional<Stat> found = stat ? shell.await(shell.client().exists(path)) : Optional.empty();
     if (shell.json()) {
-      shell.printJson(new Shown(path, AclText.text(acl), found.map(StatText::json).orElse(null)));
+      shell.printJson(new Shown(path, AclText.exact(acl), found.map(StatText::json).orElse(null)));
       return;
     }
     for (Acl each : acl) {
-      // This odd format, with its line break, is that of ZooKeeper's Id.toString.
-      shell.print("'" + each.id().scheme() + ",'" + each.id().id());
-      shell.print(": " + AclText.permissions(each.perms()));
+      for (String line : AclText.zkCliLines(each)) {
+        shell.print(line);
+      }
     }
     if (found.isPresent()) {
       shell.printStat(found.get());

@@ -1,18 +1,15 @@
 package conclave.cli.shell.znodes;
 
 import conclave.cli.common.CommandFailure;
-import conclave.cli.common.ExitCode;
 import conclave.cli.common.PathText;
 import conclave.cli.common.StatText;
+import conclave.cli.common.ValueFile;
 import conclave.cli.shell.session.Shell;
 import conclave.cli.shell.session.ShellCommand;
 import conclave.cli.shell.terminal.Console;
 import conclave.client.ConclaveClient;
 import conclave.protocol.Stat;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -78,21 +75,12 @@ public final class SetCommand implements ShellCommand {
               : "--file can't be combined with DATA");
     }
     if (data == null) {
-      return read(String.valueOf(file));
+      return ValueFile.read(String.valueOf(file));
     }
     try {
       return base64 ? Base64.getDecoder().decode(data) : data.getBytes(StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
       throw shell.wrong("with -b the data must be base64");
-    }
-  }
-
-  private static byte[] read(String file) throws CommandFailure {
-    try {
-      return file.equals("-") ? System.in.readAllBytes() : Files.readAllBytes(Path.of(file));
-    } catch (IOException e) {
-      throw new CommandFailure(
-          ExitCode.USAGE, "The file " + file + " can't be read: " + e.getMessage() + ".", e);
     }
   }
 }

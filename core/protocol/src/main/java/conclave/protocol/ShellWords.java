@@ -1,4 +1,4 @@
-package conclave.server.host;
+package conclave.protocol;
 
 /** Formats commands that an operator copies from a message. */
 public final class ShellWords {

@@ -1,0 +1,45 @@
+package conclave.http;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.common.Anchor;
+import org.snakeyaml.engine.v2.composer.Composer;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.Node;
+import org.snakeyaml.engine.v2.nodes.SequenceNode;
+import org.snakeyaml.engine.v2.parser.ParserImpl;
+import org.snakeyaml.engine.v2.scanner.StreamReader;
+
+/** Iterates over the documents of a YAML text. SnakeYAML Engine has no limit for their depth. */
+public final class YamlComposer extends Composer {
+  private static final int MAX_LEVELS = 50;
+
+  private int levels;
+
+  public YamlComposer(LoadSettings settings, String text) {
+    super(settings, new ParserImpl(settings, new StreamReader(settings, text)));
+  }
+
+  @Override
+  protected SequenceNode composeSequenceNode(Optional<Anchor> anchor) {
+    return nested(() -> super.composeSequenceNode(anchor));
+  }
+
+  @Override
+  protected Node composeMappingNode(Optional<Anchor> anchor) {
+    return nested(() -> super.composeMappingNode(anchor));
+  }
+
+  private <T extends Node> T nested(Supplier<T> compose) {
+    if (++levels > MAX_LEVELS) {
+      throw new YamlEngineException("it has more than " + MAX_LEVELS + " levels");
+    }
+    T node = compose.get();
+    if (node.isRecursive()) {
+      throw new YamlEngineException("an alias is inside of its own anchor");
+    }
+    levels--;
+    return node;
+  }
+}
