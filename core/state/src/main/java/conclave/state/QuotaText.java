@@ -66,6 +66,14 @@ final class QuotaText {
     }
   }
 
+  /** Returns the known limits alone, whose memory doesn't depend on the rest of the text. */
+  QuotaText onlyLimits() {
+    QuotaText known = new QuotaText();
+    known.values.putAll(values);
+    known.values.keySet().removeIf(key -> !OF_CLIENTS.contains(key) && !OF_SIZES.contains(key));
+    return known;
+  }
+
   /** Whether a part seems to be meant as a limit for clients, but is none. */
   boolean hasMisspeltLimit() {
     return unreadable.stream().anyMatch(OF_CLIENTS::contains)

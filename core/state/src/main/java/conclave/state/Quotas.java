@@ -27,7 +27,12 @@ final class Quotas {
   private static final String DEFAULT = "default";
 
   /** The limits of a path. */
-  private record Quota(String prefix, QuotaText limits) {}
+  private record Quota(String prefix, QuotaText limits) {
+    /** Its path is here, in {@link #limited}, and possibly in the clients' table. */
+    long bytes() {
+      return 1_000 + 4L * prefix.length();
+    }
+  }
 
   private final Tree tree;
   private final ClientTable clients;
@@ -74,10 +79,14 @@ final class Quotas {
     }
     Znode node = tree.find(path);
     QuotaText limits = QuotaText.parse(node == null ? null : Content.data(node.content));
+    Quota before = limited.get(prefix);
+    tree.countIndex(before == null ? 0 : -before.bytes());
     if (node == null) {
       limited.remove(prefix);
     } else {
-      limited.put(prefix, new Quota(prefix, limits));
+      Quota now = new Quota(prefix, limits.onlyLimits());
+      limited.put(prefix, now);
+      tree.countIndex(now.bytes());
     }
     String name = clientOf(prefix);
     ClientQuota quota = ClientQuota.of(limit -> limits.get(limit.key()));

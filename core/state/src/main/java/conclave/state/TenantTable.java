@@ -34,6 +34,14 @@ final class TenantTable {
       return sum;
     }
 
+    /** Each path, login and prefix is in the definition and in up to two tables. */
+    long bytes() {
+      return 1_000
+          + Stream.concat(clients(), spec.prefixes().stream())
+              .mapToLong(each -> 400 + 4L * each.length())
+              .sum();
+    }
+
     Stream<String> clients() {
       return Stream.concat(spec.logins().stream(), spec.paths().stream());
     }
@@ -75,12 +83,14 @@ final class TenantTable {
     // After the addition, so that other threads never miss what stays.
     if (before != null) {
       removeRest(before);
+      tree.countIndex(-before.bytes());
     }
   }
 
   private void add(Tenant tenant) {
     String name = tenant.spec.name();
     byName.put(name, tenant);
+    tree.countIndex(tenant.bytes());
     tenant.spec.paths().forEach(path -> byPath.put(path, name));
     clients.change(table -> {
       table.byName().put(name, ClientQuota.of(tenant.spec::limit));

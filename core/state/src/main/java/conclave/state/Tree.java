@@ -59,6 +59,7 @@ final class Tree {
     long memoryBytes;
   }
 
+  private long indexBytes;
   private int unfinishedSnapshots;
   private @Nullable SnapshotImage snapshot;
 
@@ -287,9 +288,14 @@ final class Tree {
     return dataSize;
   }
 
-  /** Approximate memory of all znodes and ACLs. */
+  /** Counts the memory that quotas and tenants need beside their znodes. */
+  void countIndex(long moreBytes) {
+    indexBytes += moreBytes;
+  }
+
+  /** Approximate memory of all znodes, ACLs, quotas and tenants. */
   long memoryBytes() {
-    return root.subtreeBytes() + acls.bytes() + (long) OWNER_BYTES * ephemerals.size();
+    return root.subtreeBytes() + acls.bytes() + (long) OWNER_BYTES * ephemerals.size() + indexBytes;
   }
 
   long digest() {

@@ -12,12 +12,15 @@ import conclave.protocol.CreateMode;
 import conclave.protocol.Id;
 import conclave.protocol.OpCode;
 import conclave.protocol.Request;
+import conclave.protocol.tenant.TenantSpec;
 import conclave.report.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -31,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A small server gets one kind of request until it refuses. It stays up, and can start again. */
 @Tag("slow")
 class FillTest {
-  private static final int HEAP_MB = 64;
+  private static final int HEAP_MB = 48;
   private static final long SEED = Long.getLong("conclave.sweep.seed", new Random().nextLong());
 
   @TempDir Path dir;
@@ -49,6 +52,7 @@ class FillTest {
     CONTAINERS,
     TTLS,
     QUOTAS,
+    TENANTS,
     WATCHES,
     RECURSIVE_WATCHES,
     LOGINS,
@@ -60,7 +64,8 @@ class FillTest {
     PERMISSIONS,
     ROLES_OF_USERS,
     CONSOLE_SESSIONS,
-    CONSOLE_LOCKS
+    CONSOLE_LOCKS,
+    CONSOLE_STREAMS
   }
 
   @ParameterizedTest
@@ -99,7 +104,7 @@ class FillTest {
     switch (kind) {
       case DATA -> znodes(i -> create("/" + i, text.length()));
       case NAMES -> znodes(i -> create("/" + i + text, 0));
-      case LEVELS -> znodes(i -> create("/" + i / 500 + "/d".repeat(i % 500), 0));
+      case LEVELS -> znodes(i -> create("/" + i / 50 + "/d".repeat(i % 50), text.length() / 100));
       case ACLS -> znodes(i -> new Request.Create(OpCode.CREATE, "/" + i, null, acl(i), 0, 0));
       case EPHEMERALS -> znodes(i -> create("/" + i, text.length(), CreateMode.EPHEMERAL));
       case CONTAINERS -> znodes(i -> ofKind(OpCode.CREATE_CONTAINER, i, CreateMode.CONTAINER, 0));
@@ -136,6 +141,8 @@ class FillTest {
         }
       }
       case CONSOLE_LOCKS -> lock();
+      case CONSOLE_STREAMS -> stream();
+      case TENANTS -> znodes(this::tenant);
     }
   }
 
@@ -158,6 +165,41 @@ class FillTest {
     byte[] limits = "count=1,bytes=-1".getBytes(UTF_8);
     String path = parent + List.of("", "/zookeeper_limits", "/zookeeper_stats").get(number % 3);
     return new Request.Create(OpCode.CREATE, path, limits, Acl.OPEN, 0, 0);
+  }
+
+  private Request tenant(int number) {
+    List<String> paths =
+        IntStream.rangeClosed(0, text.length() / 100)
+            .mapToObj(i -> "/" + number + "/" + i)
+            .toList();
+    TenantSpec tenant =
+        new TenantSpec("t" + number, List.of(), paths, List.of(), Map.of(), List.of());
+    return number == 0
+        ? create(TenantSpec.PARENT, 0)
+        : new Request.Create(
+            OpCode.CREATE, TenantSpec.PARENT + "/t" + number, tenant.toBytes(), Acl.OPEN, 0, 0);
+  }
+
+  private void stream() throws IOException {
+    List<RawClient> streams = new ArrayList<>();
+    try {
+      for (String status = "200"; status.endsWith("200"); ) {
+        RawClient stream = RawClient.open(server.consolePort);
+        streams.add(stream);
+        // The streams of one path share their watch.
+        String path = "/" + "x".repeat(30_000);
+        stream.sendBytes(
+            "GET /api/v1/events?path=%s HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"
+                .formatted(path)
+                .getBytes(UTF_8));
+        status = new String(stream.socket().getInputStream().readNBytes(12), UTF_8);
+      }
+      assertThat(streams).hasSizeGreaterThan(5);
+    } finally {
+      for (RawClient stream : streams) {
+        stream.close();
+      }
+    }
   }
 
   /** The server ends this by a refusal, or by closing the connection. */

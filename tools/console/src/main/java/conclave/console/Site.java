@@ -93,8 +93,8 @@ final class Site implements AutoCloseable {
     new SubtreeApi(visitors).addTo(router);
     new TransferApi(visitors, withdrawals).addTo(router);
     new QuotaApi(visitors).addTo(router);
-    new EventApi(visitors, loop).addTo(router);
-    ClaimApi claims = new ClaimApi(visitors);
+    new EventApi(visitors, loop, options.heap()).addTo(router);
+    ClaimApi claims = new ClaimApi(visitors, options.heap());
     new SessionApi(visitors, claims).addTo(router);
     claims.addTo(router);
     new RecipeApi(visitors).addTo(router);

@@ -9,12 +9,14 @@ import conclave.console.access.GuardedClient;
 import conclave.console.access.HttpSession;
 import conclave.console.access.Visitors;
 import conclave.console.web.Call;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Fields;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
 import conclave.console.web.Problem;
 import conclave.console.web.Replies;
 import conclave.console.web.Router;
+import conclave.console.web.SharedHeap;
 import conclave.console.znodes.ZnodeJson;
 import conclave.http.Page;
 import conclave.protocol.Acl;
@@ -23,6 +25,7 @@ import conclave.protocol.ErrorCode;
 import conclave.protocol.Paths;
 import conclave.recipes.Held;
 import conclave.recipes.ServiceInstance;
+import conclave.report.json.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +45,10 @@ public final class ClaimApi {
   private final Visitors visitors;
   private final Map<HttpSession, Claims> bySession = new ConcurrentHashMap<>();
 
-  public ClaimApi(Visitors visitors) {
+  private final CallMemory memory;
+
+  public ClaimApi(Visitors visitors, SharedHeap heap) {
+    this.memory = new CallMemory(heap);
     this.visitors = visitors;
   }
 
@@ -117,6 +123,7 @@ public final class ClaimApi {
     String path = call.path();
     ServiceInstance instance =
         instance(path, call.json().only("address", "port", "weight", "metadata"));
+    long dataBytes = call.body().length + Json.bytesOfValues(call.body(), call.body().length);
     List<Acl> given = ZnodeJson.aclInQuery(call);
     return requireEntry(call, session, Paths.parent(path))
         .thenCompose(permitted -> Problem.tolerating(session.client().stat(path), Kind.NO_NODE))
@@ -133,7 +140,7 @@ public final class ClaimApi {
                 session,
                 claims ->
                     claims
-                        .register(path, instance, acl)
+                        .register(path, instance, dataBytes + 100L * acl.size(), acl)
                         .orTimeout(Limits.REQUEST_MS, TimeUnit.MILLISECONDS)))
         .thenApply(registered -> Replies.NO_CONTENT);
   }
@@ -190,7 +197,9 @@ public final class ClaimApi {
         .thenCompose(found ->
             found.isPresent()
                 ? completedFuture(true)
-                : requireEntry(client, Paths.parent(path), List.of(Acl.CREATE)));
+                : client
+                    .nearestExisting(Paths.parent(path))
+                    .thenCompose(above -> requireEntry(client, above, List.of(Acl.CREATE))));
   }
 
   private <T> CompletableFuture<T> change(
@@ -212,9 +221,16 @@ public final class ClaimApi {
   private Claims claims(HttpSession session) {
     Claims claims = bySession.get(session);
     if (claims == null) {
-      claims = new Claims(session.client().unguarded());
+      CallMemory ofSession = memory.part();
+      claims = new Claims(session.client().unguarded(), ofSession);
       bySession.put(session, claims);
-      session.client().unguarded().onEnd(ended -> bySession.remove(session));
+      session
+          .client()
+          .unguarded()
+          .onEnd(ended -> {
+            bySession.remove(session);
+            ofSession.close();
+          });
     }
     return claims;
   }

@@ -10,11 +10,13 @@ import conclave.console.access.Credentials;
 import conclave.console.access.GuardedClient;
 import conclave.console.access.Visitors;
 import conclave.console.web.Call;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
 import conclave.console.web.Problem;
 import conclave.console.web.Replies;
 import conclave.console.web.Router;
+import conclave.console.web.SharedHeap;
 import conclave.http.Page;
 import io.netty.channel.EventLoop;
 import java.util.HashMap;
@@ -28,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Opens event streams, and keeps the watches behind them. Belongs to the event loop. */
 public final class EventApi {
   private static final int HEARTBEAT_S = 15;
+  private static final int WATCH_BYTES = 1_000;
 
   /** Watches outlast their last stream by this many heartbeats, so that it can be continued. */
   private static final int LINGER_HEARTBEATS = 4;
@@ -36,11 +39,13 @@ public final class EventApi {
 
   private final Visitors visitors;
   private final EventLoop loop;
+  private final CallMemory memory;
   private final Map<Topic, Source> sources = new HashMap<>();
   private final Feed.Totals totals = new Feed.Totals();
   private int watchedPaths;
 
-  public EventApi(Visitors visitors, EventLoop loop) {
+  public EventApi(Visitors visitors, EventLoop loop, SharedHeap heap) {
+    this.memory = new CallMemory(heap);
     this.visitors = visitors;
     this.loop = loop;
     loop.scheduleWithFixedDelay(
@@ -101,7 +106,8 @@ public final class EventApi {
   /** The watches of a topic, and their feed. */
   private final class Source implements VisibleChanges.Sink {
     final Topic topic;
-    final Feed feed = new Feed(loop, totals);
+    final CallMemory own = memory.part();
+    final Feed feed = new Feed(loop, totals, own);
     final CompletableFuture<Void> closed = new CompletableFuture<>();
     final CompletableFuture<GuardedClient> watching;
     int idleHeartbeats;
@@ -112,6 +118,13 @@ public final class EventApi {
       }
       this.topic = topic;
       ClientPool.Loan loan = visitors.borrow(topic.credentials());
+      try {
+        own.reserve(
+            topic.paths().stream().mapToLong(path -> WATCH_BYTES + 4L * path.length()).sum());
+      } catch (Problem full) {
+        loan.release().run();
+        throw full;
+      }
       closed.thenRun(loan.release());
       watchedPaths += topic.paths().size();
       watching = loan.client().thenCompose(this::watch);
@@ -186,6 +199,7 @@ public final class EventApi {
         sources.remove(topic);
         watchedPaths -= topic.paths().size();
         feed.close();
+        own.close();
       }
     }
   }

@@ -1,6 +1,7 @@
 package conclave.console.events;
 
 import conclave.console.web.Call;
+import conclave.console.web.CallMemory;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
 import conclave.http.Exchange;
@@ -22,6 +23,8 @@ import java.util.function.Predicate;
  * no other and has no queue of its own. Belongs to the event loop.
  */
 final class Feed {
+  private static final int BYTES_PER_CHAR = 2;
+  private static final int STREAM_BYTES = 4 << 10;
   private static final long RETAINED_CHARS = 1 << 20;
   private static final long ALL_RETAINED_CHARS = 16 << 20;
 
@@ -35,11 +38,16 @@ final class Feed {
   private final Set<Subscriber> subscribers = new LinkedHashSet<>();
   private final Executor loop;
   private final Totals totals;
+  private final CallMemory memory;
   private long countedChars;
   private boolean isDeliveryDue;
   private boolean isClosed;
 
-  Feed(Executor loop, Totals totals) {
+  /**
+   * @param memory for the streams and the retained events; its owner closes it
+   */
+  Feed(Executor loop, Totals totals, CallMemory memory) {
+    this.memory = memory;
     this.loop = loop;
     this.totals = totals;
   }
@@ -57,6 +65,9 @@ final class Feed {
     OptionalLong position = lastId == null ? OptionalLong.of(log.end()) : log.positionAfter(lastId);
     Subscriber subscriber =
         new Subscriber(call.exchange(), isLoginValid, position.orElse(log.end()));
+    // The exchange keeps its URL, also in decoded form.
+    subscriber.own.reserve(
+        STREAM_BYTES + 4 * CallMemory.bytesOf(call.exchange().request().parameters("path")));
     call.exchange()
         .beginStream(
             new Page(200, "text/event-stream", "")
@@ -73,6 +84,7 @@ final class Feed {
   private void remove(Subscriber subscriber) {
     if (subscribers.remove(subscriber)) {
       totals.streams--;
+      subscriber.own.close();
     }
   }
 
@@ -99,7 +111,11 @@ final class Feed {
     Map<Long, EventLog.Chunk> chunks = new HashMap<>();
     subscribers.forEach(each -> each.catchUp(from -> chunks.computeIfAbsent(from, log::read)));
     totals.retainedChars -= countedChars;
+    memory.release(BYTES_PER_CHAR * countedChars);
     log.trimTo(isClosed ? 0 : Math.min(RETAINED_CHARS, ALL_RETAINED_CHARS - totals.retainedChars));
+    if (!memory.tryReserve(BYTES_PER_CHAR * log.chars())) {
+      log.trimTo(0);
+    }
     countedChars = log.chars();
     totals.retainedChars += countedChars;
     drop(each -> isClosed || each.position < log.start());
@@ -118,6 +134,7 @@ final class Feed {
   }
 
   private final class Subscriber {
+    final CallMemory own = memory.part();
     final Exchange exchange;
     final BooleanSupplier isLoginValid;
     long position;
