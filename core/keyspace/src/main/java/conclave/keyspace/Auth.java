@@ -61,7 +61,7 @@ public final class Auth {
    */
   public record User(byte[] password, SortedSet<String> roles) {
     static User read(JuteReader in) {
-      return new User(KeyWrite.readBytes(in), new TreeSet<>(in.readVector(JuteReader::readString)));
+      return new User(KeyWrite.readBytes(in), new TreeSet<>(in.readVector(AuthChange::readName)));
     }
 
     private User withRole(String role, boolean has) {
@@ -211,11 +211,11 @@ public final class Auth {
     byte[] secret = KeyWrite.readBytes(in);
     TreeMap<String, User> users = new TreeMap<>();
     for (int i = in.readInt(); i > 0; i--) {
-      users.put(in.readString(), User.read(in));
+      users.put(AuthChange.readName(in), User.read(in));
     }
     TreeMap<String, List<Permission>> roles = new TreeMap<>();
     for (int i = in.readInt(); i > 0; i--) {
-      roles.put(in.readString(), in.readVector(Permission::read));
+      roles.put(AuthChange.readName(in), in.readVector(Permission::read));
     }
     return ofSorted(isEnabled, revision, secret, users, roles);
   }
@@ -308,6 +308,13 @@ public final class Auth {
   @Nullable Refusal check(AuthChange change) {
     User user = find(users, change.user());
     List<Permission> role = find(roles, change.role());
+    boolean adds =
+        change.kind() == AuthChange.Kind.ADD_USER || change.kind() == AuthChange.Kind.ADD_ROLE;
+    // A member with 0.7.0 would read such a name differently, and stop.
+    if (adds
+        && (change.user() + change.role()).chars().anyMatch(c -> Character.isSurrogate((char) c))) {
+      return Refusal.INVALID_MANAGEMENT;
+    }
     boolean isRootUser = isEnabled && change.user().equals(ROOT);
     boolean isRootRole = isEnabled && change.role().equals(ROOT);
     return switch (change.kind()) {

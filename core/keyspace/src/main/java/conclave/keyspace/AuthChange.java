@@ -3,6 +3,7 @@ package conclave.keyspace;
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
 import conclave.protocol.MalformedRecordException;
+import java.nio.charset.Charset;
 import java.util.List;
 
 /**
@@ -52,8 +53,8 @@ public record AuthChange(
     AuthChange change =
         new AuthChange(
             Kind.values()[kind],
-            in.readString(),
-            in.readString(),
+            readName(in),
+            readName(in),
             KeyWrite.readBytes(in),
             in.readVector(Permission::read));
     boolean hasPermission = change.kind.compareTo(Kind.GRANT_PERMISSION) >= 0;
@@ -61,6 +62,15 @@ public record AuthChange(
       throw new MalformedRecordException("permissions=" + change.permissions.size());
     }
     return change;
+  }
+
+  /**
+   * Reads the name of a user or role exactly as {@link JuteWriter#writeString} has written it. The
+   * digest covers the name, and a decoder of UTF-8 would replace its surrogates.
+   */
+  static String readName(JuteReader in) {
+    byte[] bytes = in.readBuffer();
+    return bytes == null ? JuteReader.NULL_STRING : new String(bytes, Charset.forName("CESU-8"));
   }
 
   void write(JuteWriter out) {

@@ -7,6 +7,8 @@ import com.sun.management.ThreadMXBean;
 import conclave.harness.CpuTime;
 import conclave.keyspace.AuthChange.Kind;
 import conclave.keyspace.Permission.Type;
+import conclave.protocol.JuteReader;
+import conclave.protocol.JuteWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -268,5 +270,23 @@ class AuthTest {
     change(AuthChange.of(Kind.DELETE_ROLE, "", name));
     change(AuthChange.of(Kind.DELETE_USER, name, ""));
     assertThat(keyspace.sizeBytes()).isEqualTo(before);
+  }
+
+  @Test
+  void aNameWithSurrogatesIsRefusedButLoadsIfItWasStored() {
+    for (String name : List.of("\ud83d\ude00", JuteReader.NULL_STRING, "a\udc00é")) {
+      AuthChange add = AuthChange.of(Kind.ADD_ROLE, "", name);
+      assertThat(run(new Request.As("root", new Request.ChangeAuth(add))))
+          .isEqualTo(new Reply.Refused(Refusal.INVALID_MANAGEMENT));
+      JuteWriter logged = new JuteWriter();
+      add.write(logged);
+      Auth stored =
+          keyspace.auth().with(AuthChange.read(new JuteReader(logged.toByteArray())), null);
+      assertThat(stored.roles()).contains(name);
+      JuteWriter image = new JuteWriter();
+      stored.write(image);
+      assertThat(Auth.read(new JuteReader(image.toByteArray())).digest())
+          .isEqualTo(stored.digest());
+    }
   }
 }

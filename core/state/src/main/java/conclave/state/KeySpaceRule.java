@@ -34,10 +34,12 @@ record KeySpaceRule(
     if (!grows && writes.size() < 2) {
       return Verdict.FITS;
     }
-    if (effect instanceof Effect.ChangeAuth && next.auth().sizeBytes() > Auth.MAX_BYTES) {
-      notices.keysRefused(
-          "bytes of etcd's users and roles", next.auth().sizeBytes(), Auth.MAX_BYTES);
-      return Verdict.REFUSED;
+    if (effect instanceof Effect.ChangeAuth) {
+      long mostBytes = Math.min(Auth.MAX_BYTES, limits.maxKeyBytes() / 2);
+      if (next.auth().sizeBytes() > mostBytes) {
+        notices.keysRefused("bytes of etcd's users and roles", next.auth().sizeBytes(), mostBytes);
+        return Verdict.REFUSED;
+      }
     }
     Set<@Nullable String> owners = new LinkedHashSet<>();
     for (KeyWrite write : tenants.all().isEmpty() ? List.<KeyWrite>of() : writes) {

@@ -38,7 +38,7 @@ final class TenantTable {
     long bytes() {
       return 1_000
           + Stream.concat(clients(), spec.prefixes().stream())
-              .mapToLong(each -> 400 + 4L * each.length())
+              .mapToLong(each -> 550 + 4L * each.length())
               .sum();
     }
 

@@ -60,7 +60,8 @@ public final class ServiceProvider implements AutoCloseable {
 
   /** Completes when the providers are known. */
   public CompletableFuture<ServiceProvider> start() {
-    return cache.start().thenApplyAsync(loaded -> loaded(), clientThread);
+    // A copy, because a stage that its caller cancels would not run.
+    return cache.start().thenApplyAsync(loaded -> loaded(), clientThread).copy();
   }
 
   private ServiceProvider loaded() {

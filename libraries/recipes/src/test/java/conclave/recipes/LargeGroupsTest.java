@@ -37,6 +37,17 @@ class LargeGroupsTest extends RecipeTest {
   }
 
   @Test
+  void aProviderReportsAlthoughItsStartWasCancelled() throws Exception {
+    ConclaveClient client = client();
+    ServiceProvider provider =
+        keep(new ServiceDiscovery(client, path).provider(register(1), Strategy.weighted()));
+    CompletableFuture<List<ServiceInstance>> reported = new CompletableFuture<>();
+    provider.onChange(reported::complete);
+    client.executor().execute(() -> provider.start().cancel(false));
+    assertThat(soon(reported)).hasSize(1);
+  }
+
+  @Test
   void providersAndMonitorsStartInLinearTime() throws Exception {
     ConclaveClient client = client();
     String few = register(USUAL);

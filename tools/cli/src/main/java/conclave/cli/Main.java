@@ -1,5 +1,6 @@
 package conclave.cli;
 
+import conclave.admin.text.Sizes;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.Errors;
 import conclave.cli.common.ExitCode;
@@ -64,6 +65,12 @@ public final class Main {
     if (e instanceof NoSuchMethodError && e.toString().contains("isInApprovedOnlyMode")) {
       System.err.println(
           "This command can't run with Bouncy Castle's FIPS module. Use your company's CA, or take the module out of CLASSPATH and JVMFLAGS.");
+    } else if (e instanceof OutOfMemoryError
+        && e.toString().contains("heap space")
+        && !Boolean.getBoolean(Errors.DEBUG)) {
+      System.err.println(
+          "The data doesn't fit into this command's heap of %s. If the input is right, give it more megabytes, as in ZK_CLIENT_HEAP=4096."
+              .formatted(Sizes.text(Runtime.getRuntime().maxMemory())));
     } else {
       Thread thread = Thread.currentThread();
       thread.getUncaughtExceptionHandler().uncaughtException(thread, e);

@@ -78,6 +78,19 @@ class ExcessTest extends CommandsAgainstAServer {
     assertIsOneSentence(captured.err(), "at most 16 MiB");
   }
 
+  @ParameterizedTest
+  @CsvSource({"key import", "shell import"})
+  void anExportThatExceedsTheHeapIsRefused(String command) throws IOException {
+    Path file =
+        Files.writeString(dir.resolve("a.json"), "{\"a\":\"" + "x".repeat(40 << 20) + "\"}");
+    Command.Result result =
+        Command.of(Jvm.conclave("-Xmx32m"), List.of(command.split(" ")), file)
+            .variable("CONCLAVE_SERVER", SERVER.connectString())
+            .run();
+    assertThat(result.exitCode()).isEqualTo(ExitCode.REFUSED);
+    assertIsOneSentence(result.err(), "ZK_CLIENT_HEAP");
+  }
+
   private static String[] words(String line, Path file) {
     return Stream.of(line.split(" "))
         .map(word -> word.replace("FILE", file.toString()))
@@ -110,9 +123,10 @@ class ExcessTest extends CommandsAgainstAServer {
 
   @Test
   void aScriptWithoutCommandsIsStopped() {
-    assertThat(script("a line of a log\r\n".repeat(10_000))).isEqualTo(ExitCode.USAGE);
-    assertThat(captured.err()).hasLineCount(101).contains("Stopped at line 100");
-    script(("wrong\r".repeat(99) + "ls /\n").repeat(2) + "create /reached");
+    assertThat(script("a line of a log\r\nget it's wrong\n".repeat(10_000)))
+        .isEqualTo(ExitCode.USAGE);
+    assertThat(captured.err()).hasLineCount(1_001).contains("Stopped at line 1000");
+    script(("wrong\r".repeat(999) + "ls /\n").repeat(2) + "create /reached");
     assertThat(client.exists("/reached").join()).isPresent();
   }
 

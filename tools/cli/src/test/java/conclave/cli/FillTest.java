@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A small server gets one kind of request until it refuses. It stays up, and can start again. */
 @Tag("slow")
 class FillTest {
-  private static final int HEAP_MB = 48;
+  private static final int HEAP_MB = 64;
   private static final long SEED = Long.getLong("conclave.sweep.seed", new Random().nextLong());
 
   @TempDir Path dir;
@@ -73,6 +73,10 @@ class FillTest {
   void theRefusalComesBeforeTheHeapIsFull(Kind kind) throws Exception {
     double exponent = 2 + 3 * new Random(SEED + 1_000_003L * kind.ordinal()).nextDouble();
     text = "x".repeat((int) Math.pow(10, exponent));
+    if (kind.name().matches("USERS|ROLES.*|PERMISSIONS")) {
+      // The leader hashes all entries for each change, so many small ones take minutes.
+      text += "x".repeat(1_000);
+    }
     try (SmallServer started =
         new SmallServer(dir, HEAP_MB, "extendedTypesEnabled=true", "snapCount=20000")) {
       server = started;

@@ -120,7 +120,8 @@ final class MessageReader implements AutoCloseable {
     String text = in.getString();
     return switch (field.getType()) {
       case BYTES -> bytes(text);
-      case STRING -> text;
+      // As in etcd, half a surrogate pair becomes the replacement character.
+      case STRING -> text.replaceAll("\\p{Cs}", "\ufffd");
       case BOOL -> bool(text);
       case ENUM -> enumValue(field, text);
       case INT64 -> number(text, false);

@@ -80,11 +80,17 @@ public final class Json {
 
   private Json() {}
 
-  /** Estimates the memory that parsing adds to the text's length, from its commas and brackets. */
-  public static long bytesOfValues(byte[] json, int length) {
+  /** Estimates the memory that {@link #parse} adds to the text's length. */
+  public static long bytesOfValues(String json) {
     long values = 0;
-    for (int i = 0; i < length; i++) {
-      values += json[i] == ',' || json[i] == '{' || json[i] == '[' ? 1 : 0;
+    boolean isInString = false;
+    for (int i = 0; i < json.length(); i++) {
+      switch (json.charAt(i)) {
+        case '\\' -> i++;
+        case '"' -> isInString = !isInString;
+        case ',', '{', '[' -> values += isInString ? 0 : 1;
+        default -> {}
+      }
     }
     return VALUE_BYTES * values;
   }

@@ -152,4 +152,11 @@ class JsonTest {
     Json.stream(new StringReader(json), 5, "all", new HashMap<>(), item -> {}, bytes::addAndGet);
     return bytes.get();
   }
+
+  @Test
+  void onlyCommasOutsideOfStringsAnnounceValues() {
+    assertThat(Json.bytesOfValues("[\"a,\\\",{\\\\\",1]"))
+        .isEqualTo(Json.bytesOfValues("[1,1]"))
+        .isPositive();
+  }
 }

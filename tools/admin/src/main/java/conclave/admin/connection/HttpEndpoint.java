@@ -3,7 +3,6 @@ package conclave.admin.connection;
 import conclave.client.TlsOptions;
 import conclave.protocol.HostPort;
 import conclave.protocol.security.HostNames;
-import conclave.report.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -34,6 +33,9 @@ public final class HttpEndpoint {
 
   /** An answer is in a growing buffer, in an array, and in the parsed values. */
   private static final int COPIES = 4;
+
+  /** The objects of a parsed value, which a comma or a brace announces. */
+  private static final int VALUE_BYTES = 120;
 
   /** A body exceeds the caller's limit. */
   public static final class TooLargeException extends IOException {
@@ -73,7 +75,11 @@ public final class HttpEndpoint {
         if (limitMs > 0 && System.nanoTime() - deadline > 0) {
           throw new SocketTimeoutException("the answer hasn't ended within " + limitMs + " ms");
         }
-        reserve.accept((long) COPIES * count + Json.bytesOfValues(piece, count));
+        long values = 0;
+        for (int i = 0; i < count; i++) {
+          values += piece[i] == ',' || piece[i] == '{' ? 1 : 0;
+        }
+        reserve.accept((long) COPIES * count + VALUE_BYTES * values);
         all.write(piece, 0, count);
       }
       return all.toByteArray();

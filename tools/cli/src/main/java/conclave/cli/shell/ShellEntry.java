@@ -62,7 +62,7 @@ import picocli.CommandLine.Parameters;
       "  conclave shell --json -e 'get /config' | jq .data"
     })
 public final class ShellEntry implements Callable<Integer> {
-  private static final int MOST_UNKNOWN_LINES = 100;
+  private static final int MOST_INVALID_LINES = 1_000;
 
   @Parameters(
       arity = "0..*",
@@ -208,21 +208,21 @@ public final class ShellEntry implements Callable<Integer> {
     }
     // Each line is decoded by itself, so that the others still run.
     ScriptLines in = new ScriptLines(System.in);
-    int unknown = 0;
+    int invalid = 0;
     for (byte[] bytes = in.next(); bytes != null && !shell.isOver(); bytes = in.next()) {
       String text = new String(bytes, StandardCharsets.UTF_8);
       // In any line, because scripts may be concatenated files.
       String line = FileText.withoutMark(text);
       boolean isText = Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8));
       int code = isText ? shell.execute(line) : shell.refuseUndecoded(line, "Line " + in.number());
-      if (Shell.isCommand(line) && (!isText || code != ExitCode.USAGE)) {
-        unknown = !isText || code == Shell.UNKNOWN_COMMAND ? unknown + 1 : 0;
+      if (Shell.isCommand(line)) {
+        invalid = code == Shell.UNKNOWN_COMMAND || code == ExitCode.USAGE ? invalid + 1 : 0;
       }
-      if (unknown == MOST_UNKNOWN_LINES) {
+      if (invalid == MOST_INVALID_LINES) {
         throw new CommandFailure(
             ExitCode.USAGE,
-            "Stopped at line %s: %s lines in a row are not commands. Is this the right file?"
-                .formatted(in.number(), unknown));
+            "Stopped at line %s: %s lines in a row are not valid commands. Is this the right file?"
+                .formatted(in.number(), invalid));
       }
       result = combine(result, code, line, shell);
     }

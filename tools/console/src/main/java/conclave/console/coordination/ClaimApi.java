@@ -123,7 +123,7 @@ public final class ClaimApi {
     String path = call.path();
     ServiceInstance instance =
         instance(path, call.json().only("address", "port", "weight", "metadata"));
-    long dataBytes = call.body().length + Json.bytesOfValues(call.body(), call.body().length);
+    long dataBytes = call.body().length + Json.bytesOfValues(call.text());
     List<Acl> given = ZnodeJson.aclInQuery(call);
     return requireEntry(call, session, Paths.parent(path))
         .thenCompose(permitted -> Problem.tolerating(session.client().stat(path), Kind.NO_NODE))

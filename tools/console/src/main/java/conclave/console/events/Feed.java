@@ -112,7 +112,10 @@ final class Feed {
     subscribers.forEach(each -> each.catchUp(from -> chunks.computeIfAbsent(from, log::read)));
     totals.retainedChars -= countedChars;
     memory.release(BYTES_PER_CHAR * countedChars);
-    log.trimTo(isClosed ? 0 : Math.min(RETAINED_CHARS, ALL_RETAINED_CHARS - totals.retainedChars));
+    // Kept events only help slow readers, so they leave most of the memory to requests.
+    long allChars = Math.min(ALL_RETAINED_CHARS, memory.limitBytes() / (8 * BYTES_PER_CHAR));
+    log.trimTo(
+        isClosed ? 0 : Math.min(RETAINED_CHARS, Math.max(0, allChars - totals.retainedChars)));
     if (!memory.tryReserve(BYTES_PER_CHAR * log.chars())) {
       log.trimTo(0);
     }

@@ -113,8 +113,9 @@ public final class Call {
   }
 
   public Fields json() {
-    memory.reserve(Json.bytesOfValues(body, body.length));
-    return Fields.parse(text());
+    String text = text();
+    memory.reserve(Json.bytesOfValues(text));
+    return Fields.parse(text);
   }
 
   public Exchange exchange() {
