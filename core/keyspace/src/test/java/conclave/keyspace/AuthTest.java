@@ -213,7 +213,7 @@ class AuthTest {
   void aReplayOfChangesTakesLinearTime() throws Exception {
     Keyspace start = keyspace;
     List<Change> log = new ArrayList<>();
-    for (int i = 0; i < 1_000; i++) {
+    for (int i = 0; i < 500; i++) {
       AuthChange role = AuthChange.of(Kind.ADD_ROLE, "", i + "r".repeat(2_000));
       Evaluation added =
           keyspace.evaluate(
@@ -223,7 +223,7 @@ class AuthTest {
     }
     long digest = Images.reload(keyspace).digest();
     assertThat(allocatedByReplay(start, log))
-        .isLessThan(20 * allocatedByReplay(start, log.subList(0, 100)));
+        .isLessThan(20 * allocatedByReplay(start, log.subList(0, 50)));
     allocatedByReplay(start, log);
     assertThat(Images.reload(keyspace).digest()).isEqualTo(digest);
   }

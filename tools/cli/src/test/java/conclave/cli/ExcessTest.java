@@ -9,6 +9,7 @@ import conclave.harness.Jvm;
 import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.Id;
+import conclave.recipes.Lock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +47,7 @@ class ExcessTest extends CommandsAgainstAServer {
     assertThat(error).contains(part).doesNotContain("Exception", "Error");
   }
 
+  @Tag("full")
   @ParameterizedTest
   @CsvSource({
     "set --file FILE /a --server HOSTS",
@@ -78,6 +81,7 @@ class ExcessTest extends CommandsAgainstAServer {
     assertIsOneSentence(captured.err(), "at most 16 MiB");
   }
 
+  @Tag("full")
   @ParameterizedTest
   @CsvSource({"key import", "shell import"})
   void anExportThatExceedsTheHeapIsRefused(String command) throws IOException {
@@ -123,8 +127,7 @@ class ExcessTest extends CommandsAgainstAServer {
 
   @Test
   void aScriptWithoutCommandsIsStopped() {
-    assertThat(script("a line of a log\r\nget it's wrong\n".repeat(10_000)))
-        .isEqualTo(ExitCode.USAGE);
+    assertThat(script("a line of a log\r\nget 'open\n".repeat(10_000))).isEqualTo(ExitCode.USAGE);
     assertThat(captured.err()).hasLineCount(1_001).contains("Stopped at line 1000");
     script(("wrong\r".repeat(999) + "ls /\n").repeat(2) + "create /reached");
     assertThat(client.exists("/reached").join()).isPresent();
@@ -164,9 +167,18 @@ class ExcessTest extends CommandsAgainstAServer {
     assertThat(captured.out()).contains("x\\nforged");
   }
 
+  @Test
+  void aLineEndInTheNameOfAUserOrAHolderForgesNoLine() {
+    client.addAuth("digest", "x\nforged:password".getBytes(UTF_8)).join();
+    new Lock(client, "/held", "x\nforged".getBytes(UTF_8)).acquire().join();
+    assertEscaped(run("lock", "--show", "/held"));
+    assertEscaped(run("shell", "--auth", "digest:x\nforged:password", "whoami"));
+    assertEscaped(run("history", "-r", "/held", "--from", SERVER.server().dataDir().toString()));
+  }
+
   private void assertEscaped(int exitCode) {
     assertThat(exitCode).as(captured.err()).isZero();
-    assertThat(captured.out()).contains("x\\u000aforged");
+    assertThat(captured.out()).contains("x\\nforged");
     assertThat(captured.out() + captured.err()).doesNotContain("\nforged");
     captured.reset();
   }

@@ -140,8 +140,12 @@ class LongListsTest {
     api.get("znodes/p").ok();
     relay.beforeEach(requests::add);
     api.post("znodes/p" + "/d".repeat(15_000) + "?parents", "").refused("too-large");
-    assertThat(api.post("znodes/p" + "/d".repeat(15_000), "").refused("no-node").text("detail"))
-        .hasSizeLessThan(1_000);
-    assertThat(requests.size()).isLessThan(200);
+    api.inSession().put("locks/p" + "/d".repeat(15_000), "").refused("too-large");
+    String longNames = "znodes/p" + "/a-name-of-thirty-characters---".repeat(900);
+    api.post(longNames + "?parents", "").refused("too-large");
+    assertThat(api.post(longNames, "").refused("no-node").text("detail")).hasSizeLessThan(1_000);
+    String export = "{'format':'conclave-export-1','znodes':[{'path':'/'},{'path':'%s'}]}";
+    api.post("imports/i", Api.json(export.formatted("/a".repeat(600_000)))).refused("too-large");
+    assertThat(requests.size()).isLessThan(300);
   }
 }

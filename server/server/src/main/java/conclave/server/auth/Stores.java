@@ -210,7 +210,10 @@ final class Stores {
         beside != null
             && (certificates != null || Files.exists(beside) && !PemCertificates.areIn(text));
     List<X509Certificate> chain =
-        KeyChains.of(key, PemCertificates.read(isSeparate ? TextFiles.latin1(beside) : text));
+        KeyChains.of(
+            key,
+            PemCertificates.read(
+                isSeparate ? TextFiles.latin1(Objects.requireNonNull(beside)) : text));
     if (!key.getAlgorithm().equals(chain.get(0).getPublicKey().getAlgorithm())) {
       throw new GeneralSecurityException("its private key doesn't match its certificate");
     }

@@ -76,13 +76,13 @@ public final class Import implements AutoCloseable {
             .map(znode -> znode.at(TreePaths.absolute(top, znode.path())))
             .filter(znode -> !session.isServersOwn(top, znode.path()))
             .toList();
+    // A server would close the connection.
+    wanted.forEach(znode -> requireFit(planner, znode.dropData()));
     var lookups = wanted.stream().map(this::lookUp).toList().iterator();
     for (Znode znode : wanted) {
       Znode current = Futures.await(lookups.next()).orElse(null);
-      if ((current == null || policy == Existing.OVERWRITE) && !planner.fits(znode)) {
-        throw new SubtreeException(
-            SubtreeException.Kind.TOO_LARGE,
-            znode.path() + " exceeds the servers' jute.maxbuffer; nothing was changed.");
+      if (current == null || policy == Existing.OVERWRITE) {
+        requireFit(planner, znode);
       }
       if (current == null) {
         create(planner, znode);
@@ -92,6 +92,14 @@ public final class Import implements AutoCloseable {
             policy == Existing.OVERWRITE ? planner.keepPrivate(znode, current) : znode,
             current);
       }
+    }
+  }
+
+  private static void requireFit(Planner planner, Znode znode) {
+    if (!planner.fits(znode)) {
+      throw new SubtreeException(
+          SubtreeException.Kind.TOO_LARGE,
+          znode.path() + " exceeds the servers' jute.maxbuffer; nothing was changed.");
     }
   }
 

@@ -87,7 +87,7 @@ record ActivityText(Activity activity, int rows, HotPath.Measure measure) {
         new StringBuilder(
             activity.causes().isEmpty() ? "Nothing stands out.\n" : "Worth a look:\n");
     for (Cause cause : activity.causes()) {
-      text.append("- ").append(time(cause)).append(line(cause.text())).append('\n');
+      text.append("- ").append(time(cause)).append(VisibleText.inLine(cause.text())).append('\n');
       text.append(cause.advice().isEmpty() ? "" : "  " + cause.advice() + "\n");
     }
     return text.toString();
@@ -224,11 +224,6 @@ record ActivityText(Activity activity, int rows, HotPath.Measure measure) {
   }
 
   private static void add(Table table, String... cells) {
-    table.add(Stream.of(cells).map(ActivityText::line).toList());
-  }
-
-  /** Clients choose their paths and names. */
-  static String line(String text) {
-    return VisibleText.of(text).replace("\r", "\\r").replace("\n", "\\n").replace("\t", "\\t");
+    table.add(Stream.of(cells).map(VisibleText::inLine).toList());
   }
 }

@@ -10,6 +10,7 @@ import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.PathText;
 import conclave.cli.common.StandardOutput;
+import conclave.cli.common.VisibleText;
 import conclave.client.ConnectString;
 import conclave.protocol.Paths;
 import conclave.report.Api;
@@ -192,9 +193,9 @@ public final class DuCommand implements Callable<Integer> {
                 hasHistory ? Sizes.text(each.historyBytesOrZero()) : null,
                 Amounts.number((double) each.count()),
                 hasTenant
-                    ? ActivityText.line(Objects.requireNonNullElse(each.tenant(), "-"))
+                    ? VisibleText.inLine(Objects.requireNonNullElse(each.tenant(), "-"))
                     : null,
-                ActivityText.line(api.shown(path))));
+                VisibleText.inLine(api.shown(path))));
       }
       out.print(json ? "" : separator + table.text());
       separator = "\n";

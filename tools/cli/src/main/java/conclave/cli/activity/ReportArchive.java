@@ -5,6 +5,7 @@ import conclave.admin.activity.Activity;
 import conclave.admin.activity.Answer;
 import conclave.admin.activity.HotPath;
 import conclave.admin.member.Failure;
+import conclave.cli.common.VisibleText;
 import conclave.report.Diagnostics;
 import conclave.report.Lists;
 import conclave.report.json.Json;
@@ -109,7 +110,7 @@ final class ReportArchive {
   private static String lines(Map<String, ?> values) {
     return values.entrySet().stream()
         .map(each ->
-            each.getKey() + "=" + ActivityText.line(Objects.toString(each.getValue(), "")) + "\n")
+            each.getKey() + "=" + VisibleText.inLine(Objects.toString(each.getValue(), "")) + "\n")
         .collect(Collectors.joining());
   }
 

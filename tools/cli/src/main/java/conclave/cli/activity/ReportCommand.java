@@ -9,6 +9,7 @@ import conclave.admin.member.StateQuery;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.StandardOutput;
+import conclave.cli.common.VisibleText;
 import conclave.report.Diagnostics;
 import conclave.report.Lists;
 import java.io.ByteArrayInputStream;
@@ -96,7 +97,7 @@ public final class ReportCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.REFUSED, "The file " + to + " can't be written: " + e + ".", e);
     }
-    archive.gaps().forEach(gap -> System.err.println(ActivityText.line("Missing: " + gap)));
+    archive.gaps().forEach(gap -> System.err.println(VisibleText.inLine("Missing: " + gap)));
     if (Files.isRegularFile(to)) {
       PrintStream out = StandardOutput.open(false);
       out.println(to);

@@ -152,7 +152,7 @@ public final class TopCommand implements Callable<Integer> {
                 .of(sections.isEmpty() ? List.of(Section.values()) : sections));
       }
       out.flush();
-      activity.gaps().forEach(gap -> System.err.println(ActivityText.line(gap)));
+      activity.gaps().forEach(gap -> System.err.println(VisibleText.inLine(gap)));
       if (out.checkError() || !repetition.awaitNext()) {
         return ExitCode.DONE;
       }

@@ -37,10 +37,7 @@ public final class VisibleText {
 
   /** Also escapes line ends and tabs, for a text that must not begin a line of its own. */
   public static String inLine(String text) {
-    return of(text)
-        .replace("\r", escaped('\r'))
-        .replace("\n", escaped('\n'))
-        .replace("\t", escaped('\t'));
+    return of(text).replace("\r", "\\r").replace("\n", "\\n").replace("\t", "\\t");
   }
 
   /** Returns a stack trace with escaped control characters, because its messages may quote data. */

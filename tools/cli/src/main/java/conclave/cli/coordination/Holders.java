@@ -2,6 +2,7 @@ package conclave.cli.coordination;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.cli.common.VisibleText;
 import conclave.client.Children;
 import conclave.client.ConclaveClient;
 import conclave.client.Node;
@@ -31,7 +32,7 @@ record Holders(String path, List<Holder> each, int waiting) {
     }
 
     String text() {
-      return (name.isEmpty() ? "an unnamed client" : name)
+      return (name.isEmpty() ? "an unnamed client" : VisibleText.inLine(name))
           + ", session "
           + session()
           + ", since "

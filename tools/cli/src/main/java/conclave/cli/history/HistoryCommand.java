@@ -106,7 +106,7 @@ public final class HistoryCommand implements Callable<Integer> {
     if (!hasPrinted) {
       System.err.println(VisibleText.of("The log has no change of " + typed + "."));
     } else {
-      authors.legend().forEach(line -> System.err.println(VisibleText.of(line)));
+      authors.legend().forEach(line -> System.err.println(VisibleText.inLine(line)));
     }
     return ExitCode.DONE;
   }

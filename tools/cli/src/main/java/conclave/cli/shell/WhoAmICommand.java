@@ -1,6 +1,7 @@
 package conclave.cli.shell;
 
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.VisibleText;
 import conclave.cli.shell.session.Shell;
 import conclave.cli.shell.session.ShellCommand;
 import conclave.cli.shell.terminal.Console;
@@ -20,7 +21,7 @@ final class WhoAmICommand implements ShellCommand {
     }
     shell.print("Auth scheme: User");
     for (ClientInfo each : who) {
-      shell.print(each.scheme() + ": " + each.user());
+      shell.print(each.scheme() + ": " + VisibleText.inLine(each.user()));
     }
   }
 }

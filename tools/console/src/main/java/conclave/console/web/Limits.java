@@ -8,6 +8,10 @@ public final class Limits {
   public static final int ALL_BODIES_BYTES = 32 << 20;
 
   public static final int URL_BYTES = 32 << 10;
+
+  /** For the path of a POST or PUT, which may create its ancestors. */
+  public static final int LEVELS = 1_000;
+
   public static final int STREAMS = 10_000;
   public static final int CONNECTIONS = STREAMS + 1_000;
   public static final int PATHS_PER_STREAM = 100;

@@ -207,10 +207,22 @@ public final class Router {
     }
     call.onAnswered(() -> memory.release(bytes));
     call.memory().reserve((long) CallMemory.JSON_COPIES * bytes);
+    if (operation.isChange() && !call.exchange().request().method().equals("DELETE")) {
+      reserveAncestors(call);
+    }
     Function<Call, CompletableFuture<Page>> handler = requireNonNull(handlers.get(operation.id()));
     return PUBLIC.contains(operation.id()) || gate.isAdmitted(call)
         ? handler.apply(call)
         : CompletableFuture.runAsync(() -> gate.verify(call), workers.requests())
             .thenComposeAsync(verified -> handler.apply(call), call.exchange().eventLoop());
+  }
+
+  /** The paths of all ancestors together grow with the square of the depth. */
+  private static void reserveAncestors(Call call) {
+    long levels = call.uncheckedPath().chars().filter(c -> c == '/').count();
+    if (levels > Limits.LEVELS) {
+      throw Kind.TOO_LARGE.because("The path of a change may have " + Limits.LEVELS + " levels.");
+    }
+    call.memory().reserve(levels * call.uncheckedPath().length());
   }
 }

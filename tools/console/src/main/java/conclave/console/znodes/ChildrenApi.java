@@ -35,7 +35,7 @@ public final class ChildrenApi {
   /** The windows of listings in progress, which continue although the children change. */
   private final Continuations<NameWindow> listings = new Continuations<>();
 
-  private record Cursor(String path, String part, NameOrder order, String after) {}
+  private record Cursor(String path, long czxid, String part, NameOrder order, String after) {}
 
   public ChildrenApi(Visitors visitors) {
     this.visitors = visitors;
@@ -54,12 +54,14 @@ public final class ChildrenApi {
     String part = call.query().text("contains", "");
     NameOrder order = call.query().choice("order", NameOrder.LEXICAL);
     Stat stat = client.stat(path).join();
-    Read<NameWindow> read = listings.take(new Cursor(path, part, order, after));
+    Read<NameWindow> read = listings.take(new Cursor(path, stat.czxid(), part, order, after));
     // The last page has all new children, for clients that ask for the names after the last one.
     if (read == null
         || ZnodeApi.isLinearizable(call)
         || read.value().indexAfter(after) + call.limit() >= read.value().names().size()) {
-      read = new Read<>(window(client, stat, new Cursor(path, part, order, after), call));
+      read =
+          new Read<>(
+              window(client, stat, new Cursor(path, stat.czxid(), part, order, after), call));
     }
     NameWindow window = read.value();
     List<String> names = window.names();
@@ -70,7 +72,7 @@ public final class ChildrenApi {
     var children = names.subList(from, to).stream().map(name -> child(client, path, name)).toList();
     String next = window.offset() + to < window.total() ? names.get(to - 1) : null;
     if (next != null && stat.numChildren() > Limits.PAGE_ITEMS) {
-      listings.put(new Cursor(path, part, order, next), read);
+      listings.put(new Cursor(path, stat.czxid(), part, order, next), read);
     }
     return Replies.ok(
         new Children(
