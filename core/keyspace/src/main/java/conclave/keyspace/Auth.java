@@ -259,11 +259,11 @@ public final class Auth {
   }
 
   public List<String> users() {
-    return users.list(0, users.size()).stream().map(Named::name).toList();
+    return new MappedList<>(users.list(0, users.size()), Named::name);
   }
 
   public List<String> roles() {
-    return roles.list(0, roles.size()).stream().map(Named::name).toList();
+    return new MappedList<>(roles.list(0, roles.size()), Named::name);
   }
 
   /** The hash of a user's password, which is empty if there is none; null for an unknown user. */

@@ -15,6 +15,7 @@ import conclave.protocol.Request;
 import conclave.protocol.tenant.TenantSpec;
 import conclave.report.json.Json;
 import java.io.IOException;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -281,6 +282,33 @@ class FillTest {
       post(
           "imports/a",
           znodes + "'znodes':[{'path':'/'}," + many(400_000, i -> "{'path':'/" + i + "'}") + "]}");
+      assertSurvivesAndRestarts();
+    }
+  }
+
+  @Test
+  void manyClientsCanReadLargeRoles() throws Exception {
+    try (SmallServer started = new SmallServer(dir, 256)) {
+      server = started;
+      text = "x".repeat(100_000);
+      repeat(server.session(), 100, 1, i -> create("/" + i, 1_000_000));
+      call("auth/role/add", "{'name':'r'}");
+      for (int i = 0; i < 40; i++) {
+        assertThat(call("auth/role/grant", "{'name':'r','perm':{'key':'%s'}}".formatted(name(i))))
+            .isTrue();
+        assertThat(call("auth/role/add", "{'name':'%s'}".formatted(i + text))).isTrue();
+      }
+      Http port = Http.at(server.etcdPort);
+      for (String method : List.of("get", "list")) {
+        var request = port.request("POST", "/v3/auth/role/" + method, "{\"role\":\"r\"}");
+        var answers =
+            IntStream.range(0, 48)
+                .mapToObj(i -> port.sendAsync(request, BodyHandlers.discarding()))
+                .toList();
+        assertThat(answers.stream().map(each -> each.join().statusCode()))
+            .isSubsetOf(200, 429)
+            .contains(200);
+      }
       assertSurvivesAndRestarts();
     }
   }

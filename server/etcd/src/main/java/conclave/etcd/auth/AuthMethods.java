@@ -2,6 +2,7 @@ package conclave.etcd.auth;
 
 import com.google.protobuf.Message;
 import conclave.etcd.rpc.GrpcStatus;
+import conclave.etcd.rpc.LazyMessage;
 import conclave.etcd.rpc.ReplyStream;
 import conclave.etcd.rpc.RpcMethod;
 import conclave.etcd.translation.RequestTranslator;
@@ -48,6 +49,7 @@ import conclave.keyspace.AuthChange;
 import conclave.keyspace.AuthChange.Kind;
 import conclave.keyspace.Keyspace;
 import conclave.keyspace.KeyspaceService;
+import conclave.keyspace.MappedList;
 import conclave.keyspace.Refusal;
 import conclave.keyspace.Reply;
 import conclave.keyspace.Request;
@@ -365,10 +367,10 @@ public final class AuthMethods {
         auth -> false,
         (auth, header) ->
             replies.reply(
-                AuthUserListResponse.newBuilder()
-                    .setHeader(header)
-                    .addAllUsers(auth.users())
-                    .build()));
+                new LazyMessage(
+                    AuthUserListResponse.newBuilder().setHeader(header).build(),
+                    AuthUserListResponse.USERS_FIELD_NUMBER,
+                    auth.users())));
   }
 
   private void listRoles(AuthRoleListRequest request, ReplyStream replies) {
@@ -377,10 +379,10 @@ public final class AuthMethods {
         auth -> false,
         (auth, header) ->
             replies.reply(
-                AuthRoleListResponse.newBuilder()
-                    .setHeader(header)
-                    .addAllRoles(auth.roles())
-                    .build()));
+                new LazyMessage(
+                    AuthRoleListResponse.newBuilder().setHeader(header).build(),
+                    AuthRoleListResponse.ROLES_FIELD_NUMBER,
+                    auth.roles())));
   }
 
   private void getUser(AuthUserGetRequest request, ReplyStream replies) {
@@ -393,7 +395,10 @@ public final class AuthMethods {
             refuse(Refusal.USER_NOT_FOUND, replies);
           } else {
             replies.reply(
-                AuthUserGetResponse.newBuilder().setHeader(header).addAllRoles(roles).build());
+                new LazyMessage(
+                    AuthUserGetResponse.newBuilder().setHeader(header).build(),
+                    AuthUserGetResponse.ROLES_FIELD_NUMBER,
+                    roles));
           }
         });
   }
@@ -410,10 +415,11 @@ public final class AuthMethods {
           if (permissions == null) {
             refuse(Refusal.ROLE_NOT_FOUND, replies);
           } else {
-            AuthRoleGetResponse.Builder response =
-                AuthRoleGetResponse.newBuilder().setHeader(header);
-            permissions.forEach(permission -> response.addPerm(WireValues.message(permission)));
-            replies.reply(response.build());
+            replies.reply(
+                new LazyMessage(
+                    AuthRoleGetResponse.newBuilder().setHeader(header).build(),
+                    AuthRoleGetResponse.PERM_FIELD_NUMBER,
+                    new MappedList<>(permissions, WireValues::message)));
           }
         });
   }

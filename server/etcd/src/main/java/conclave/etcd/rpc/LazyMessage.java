@@ -21,7 +21,8 @@ public final class LazyMessage {
 
   /**
    * @param rest the other fields
-   * @param items messages, lazy messages or byte strings; exactly one unless the field is repeated
+   * @param items messages, lazy messages, strings or byte strings; exactly one unless the field is
+   *     repeated
    */
   public LazyMessage(Message rest, int fieldNumber, List<?> items) {
     this.rest = rest;
@@ -51,7 +52,9 @@ public final class LazyMessage {
       sizeBytes = rest.getSerializedSize();
       int tagBytes = CodedOutputStream.computeTagSize(field.getNumber());
       for (Iterator<?> all = items.iterator(); all.hasNext() && sizeBytes <= Integer.MAX_VALUE; ) {
-        long bytes = sizeBytes(all.next());
+        Object item = all.next();
+        long bytes =
+            item instanceof String text ? ByteString.copyFromUtf8(text).size() : sizeBytes(item);
         sizeBytes += tagBytes + CodedOutputStream.computeUInt64SizeNoTag(bytes) + bytes;
       }
     }

@@ -52,7 +52,7 @@ record SubtreeAccess(BlockingClient administrator, String application) {
               .formatted(
                   parents.closed(),
                   path,
-                  ShellWords.quoted(parents.closed()),
+                  ShellWords.quoted(String.valueOf(parents.closed())),
                   Register.ADMINISTRATOR));
     }
     if (parents.closed() != null) {
