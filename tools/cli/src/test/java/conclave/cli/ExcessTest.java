@@ -109,6 +109,7 @@ class ExcessTest extends CommandsAgainstAServer {
       doubling.append("a%s: &a%1$s {x: *a%s, y: *a%2$s}\n".formatted(i, i - 1));
     }
     assertRefused(line, "a: " + "[".repeat(5_000) + "]".repeat(5_000), "more than 50 levels");
+    assertRefused(line, "a:\n" + "- []\n".repeat(200_000), "more than 200000 values");
     assertRefused(line, "a: &a {b: *a}", "its own anchor");
     assertRefused(line, doubling.toString(), line.startsWith("etcd") ? "max=10" : "line ");
   }

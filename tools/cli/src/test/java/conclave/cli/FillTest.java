@@ -299,8 +299,8 @@ class FillTest {
         assertThat(call("auth/role/add", "{'name':'%s'}".formatted(i + text))).isTrue();
       }
       Http port = Http.at(server.etcdPort);
-      for (String method : List.of("get", "list")) {
-        var request = port.request("POST", "/v3/auth/role/" + method, "{\"role\":\"r\"}");
+      for (String method : List.of("auth/role/get", "auth/role/list", "maintenance/snapshot")) {
+        var request = port.request("POST", "/v3/" + method, "{\"role\":\"r\"}");
         var answers =
             IntStream.range(0, 48)
                 .mapToObj(i -> port.sendAsync(request, BodyHandlers.discarding()))

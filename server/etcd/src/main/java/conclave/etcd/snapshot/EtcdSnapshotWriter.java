@@ -69,6 +69,8 @@ public final class EtcdSnapshotWriter implements Iterator<SnapshotResponse> {
     this.remainingBytes = file.sizeBytes();
     this.memoryBytes =
         (long) Integer.BYTES * keyspace.keyCount()
+            // Unlike keys, users and roles are encoded in advance.
+            + auth.sizeBytes() / 2
             + remainingBytes / BoltWriter.PAGE_BYTES * NODE_BYTES;
   }
 

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 public final class ValueFile {
   /** The limit for a value, or for a line of a script: an eighth of the heap, in whole MiB. */
   public static final int MAX_BYTES =
-      (int) Math.clamp(Runtime.getRuntime().maxMemory() >> 23, 1, 256) << 20;
+      Math.clamp(Runtime.getRuntime().maxMemory() >> 23, 1, 256) << 20;
 
   private ValueFile() {}
 
