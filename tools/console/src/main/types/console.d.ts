@@ -75,7 +75,7 @@ interface Status {
   verdict: {
     level: Level;
     may_fail: number | null;
-    findings: { level: Level; server: string | null; text: string }[];
+    findings: { level: Level; kind: string; server: string | null; text: string }[];
   };
   servers: {
     server: string;

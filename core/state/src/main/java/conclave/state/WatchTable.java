@@ -444,14 +444,16 @@ public final class WatchTable {
   }
 
   /**
-   * The paths of data watches by session, as in ZooKeeper's {@code wchc}. Under the exclusive lock.
+   * The watched paths by session. Under the exclusive lock.
+   *
+   * @param withChildren false for only the watches on data, as in ZooKeeper's {@code wchc}
    */
-  public PathsBySession dataWatchesBySession() {
+  public PathsBySession watchesBySession(boolean withChildren) {
     Map<Long, List<String>> all = new TreeMap<>();
     long sum = 0;
     for (Watched watched : byPath) {
       sum += stringBytes(watched.path);
-      for (long session : dataWatchers(watched)) {
+      for (long session : sessionsOf(watched, withChildren ? ALL : ANY_DATA)) {
         all.computeIfAbsent(session, s -> new ArrayList<>()).add(watched.path);
       }
     }
@@ -470,7 +472,7 @@ public final class WatchTable {
     int watches = 0;
     for (WatchTable table : tables) {
       for (Watched watched : table.byPath) {
-        List<Long> ofPath = table.dataWatchers(watched);
+        List<Long> ofPath = table.sessionsOf(watched, ANY_DATA);
         sessions.addAll(ofPath);
         if (!ofPath.isEmpty()
             && earlier.stream().noneMatch(other -> other.hasDataWatch(watched.path))) {
@@ -485,13 +487,13 @@ public final class WatchTable {
 
   private boolean hasDataWatch(String path) {
     Watched watched = byPath.get(path);
-    return watched != null && !dataWatchers(watched).isEmpty();
+    return watched != null && !sessionsOf(watched, ANY_DATA).isEmpty();
   }
 
-  private List<Long> dataWatchers(Watched watched) {
+  private List<Long> sessionsOf(Watched watched, int modes) {
     List<Long> sessions = new ArrayList<>();
     for (int entry : watched.watchers.entries()) {
-      if ((entry & ANY_DATA) != 0) {
+      if ((entry & modes) != 0) {
         sessions.add(watchers.get(IntMap.key(entry)).watcher.sessionId());
       }
     }

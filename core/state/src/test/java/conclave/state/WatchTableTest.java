@@ -139,7 +139,7 @@ class WatchTableTest {
     other.add("/c", v, Mode.CHILD);
     assertThat(WatchTable.countDataWatches(List.of(table, other)))
         .isEqualTo(new WatchTable.Counts(2, 2, 4, 0));
-    assertThat(table.dataWatchesBySession().paths())
+    assertThat(table.watchesBySession(false).paths())
         .hasSize(2)
         .containsEntry(2L, List.of("/a/b"))
         .hasEntrySatisfying(1L, paths -> assertThat(paths).containsExactlyInAnyOrder("/a", "/a/b"));

@@ -108,6 +108,7 @@ class ReleaseCheckTest {
     checkContinuation();
     checkBadMerges();
     checkWhichResultsCount();
+    assertThat(shell("REPAIRED=1 .ci/release --jobs 3 --alone").orFail()).contains("4 of 4");
   }
 
   private void checkContinuation() {

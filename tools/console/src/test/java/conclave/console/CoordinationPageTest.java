@@ -54,7 +54,7 @@ class CoordinationPageTest extends PageFixture {
                           relay.connectString())
                       .url()
                   + "#/coordination")
-          .sees("Path", "Holder", "Status", "Age")
+          .sees("Path", "Holder", "Status", "Since request")
           .sees("worker-16", "Queues are not listed")
           .until("two refreshes", () -> listings() >= 3);
 

@@ -143,12 +143,12 @@ public final class FourLetterWords {
           report(
               Listed.WATCHES,
               view,
-              kept -> ClientListings.watchesBySession(kept.of(view.dataWatches())));
+              kept -> ClientListings.watchesBySession(kept.of(view.watches(false))));
       case "wchp" ->
           report(
               Listed.WATCHES,
               view,
-              kept -> ClientListings.watchesByPath(kept.of(view.dataWatches())));
+              kept -> ClientListings.watchesByPath(kept.of(view.watches(false))));
       default -> null;
     };
   }

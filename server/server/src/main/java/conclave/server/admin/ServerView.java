@@ -312,7 +312,7 @@ public interface ServerView {
   WatchSummary dataWatchSummary();
 
   /** The paths of data and persistent watches, by session id, in lists that the caller may sort. */
-  PathsBySession dataWatches();
+  PathsBySession watches(boolean withChildren);
 
   /** Some recent digests of the tree, oldest first. */
   List<ZxidDigest> digestLog();

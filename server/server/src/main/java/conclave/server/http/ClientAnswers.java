@@ -141,7 +141,8 @@ record ClientAnswers(ServerView view, AdminAccess access) {
   }
 
   ZooKeeperPages.Watches watches(RequestHead request, Report.Retention retention) {
-    return new ZooKeeperPages.Watches(shown(retention.of(view.dataWatches()), request));
+    boolean withChildren = "true".equals(request.parameters().get("children"));
+    return new ZooKeeperPages.Watches(shown(retention.of(view.watches(withChildren)), request));
   }
 
   /** Cuts each path before its first hidden name when it is read. */
@@ -154,7 +155,7 @@ record ClientAnswers(ServerView view, AdminAccess access) {
   private record WatchesByPath(AdminJson.Members pathToSessionIds) {}
 
   Record watchesByPath(RequestHead request, Report.Retention retention) {
-    Map<Long, List<String>> paths = retention.of(view.dataWatches());
+    Map<Long, List<String>> paths = retention.of(view.watches(false));
     // The lists are sorted in place, so they can't be views.
     UnaryOperator<String> shown = access.viewer(request).shownPaths();
     paths.values().forEach(own -> own.replaceAll(shown));

@@ -716,9 +716,9 @@ public final class ServerStatus implements ServerView {
 
   /** Reads each event loop's watches separately, because clients wait meanwhile. */
   @Override
-  public PathsBySession dataWatches() {
+  public PathsBySession watches(boolean withChildren) {
     return loops.watchTables().stream()
-        .map(table -> tree.lookAlone(state -> table.dataWatchesBySession()))
+        .map(table -> tree.lookAlone(state -> table.watchesBySession(withChildren)))
         .reduce(PathsBySession::absorb)
         .orElseThrow();
   }

@@ -258,7 +258,7 @@ class FakeServer implements ServerView {
   }
 
   @Override
-  public PathsBySession dataWatches() {
+  public PathsBySession watches(boolean withChildren) {
     Map<Long, List<String>> copy = new LinkedHashMap<>(dataWatches);
     copy.replaceAll((session, paths) -> new ArrayList<>(paths));
     return new PathsBySession(copy, () -> 0);

@@ -36,17 +36,29 @@ public record Activity(
 
   /** Joins answers to {@link TimeRange#command}. */
   public static Activity of(List<Answer<Lists>> answers, TimeRange range, long nowMs) {
-    return of(answers, range, nowMs, flow -> true);
+    return of(answers, range, nowMs, flow -> true, row -> false);
   }
 
-  /** Joins answers, and leaves four-letter words and these sessions' reads out of the hot paths. */
+  /**
+   * Joins answers, and leaves four-letter words and these sessions' reads out of the hot paths.
+   * Probes of etcd's port are no cause either.
+   */
   public static Activity withoutMonitoring(
       List<Answer<Lists>> answers, TimeRange range, long nowMs, Set<String> sessions) {
-    return of(answers, range, nowMs, flow -> !flow.isWord() && !flow.isReadBy(sessions));
+    return of(
+        answers,
+        range,
+        nowMs,
+        flow -> !flow.isWord() && !flow.isReadBy(sessions),
+        Columns::isProbeOfRights);
   }
 
   private static Activity of(
-      List<Answer<Lists>> answers, TimeRange range, long nowMs, Predicate<Flow> isListed) {
+      List<Answer<Lists>> answers,
+      TimeRange range,
+      long nowMs,
+      Predicate<Flow> isListed,
+      Predicate<Columns> isProbe) {
     List<SlowRequest> slow =
         answers.stream()
             .flatMap(answer ->
@@ -54,7 +66,12 @@ public record Activity(
             .filter(each -> range.lists(each.timeMs(), each.timeMs()))
             .sorted(Comparator.comparingLong(SlowRequest::timeMs).reversed())
             .toList();
-    List<HotPath> hot = HotPath.of(Flow.in(answers).stream().filter(isListed).toList());
+    List<HotPath> hot =
+        HotPath.of(
+            Flow.in(answers).stream()
+                .filter(isListed)
+                .filter(flow -> !isProbe.test(flow.columns()))
+                .toList());
     List<Subtree> subtrees = subtrees(answers);
     List<Ended> ended =
         Ended.in(answers).stream()
@@ -68,7 +85,7 @@ public record Activity(
     causes.addSilentMembers(answers);
     causes.addEvents(events, subtrees);
     causes.addExpiries(ended);
-    causes.addSums(answers);
+    causes.addSums(answers, isProbe);
     causes.addSlowRequests(slow);
     // Sessions that were closed are many, and must not displace the expired ones.
     List<Ended> kept =

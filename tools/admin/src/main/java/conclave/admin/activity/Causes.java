@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -201,8 +202,8 @@ final class Causes {
     }
   }
 
-  void addSums(List<Answer<Lists>> answers) {
-    Timeline.of(answers).map(table -> new TableCauses(table, range)).stream()
+  void addSums(List<Answer<Lists>> answers, Predicate<Columns> isLeftOut) {
+    Timeline.of(answers).map(table -> new TableCauses(table.without(isLeftOut), range)).stream()
         .flatMap(table -> Stream.of(table.failures(), table.stuckWrites(), table.rises()))
         .flatMap(List::stream)
         .forEach(each -> add(each, MAX_SUMS_OF_A_KIND));

@@ -36,4 +36,9 @@ record Columns(
   boolean isRequest() {
     return kind.equals("read") || kind.equals("write");
   }
+
+  /** Whether it counts the calls by which tools find out what a visitor of etcd's port may do. */
+  boolean isProbeOfRights() {
+    return api == Api.KEYS && operation.matches("authStatus|userList|leaseLeases");
+  }
 }

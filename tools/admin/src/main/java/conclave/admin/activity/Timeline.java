@@ -61,6 +61,12 @@ final class Timeline {
     return Optional.of(all);
   }
 
+  /** Removes rows, and returns this table. */
+  Timeline without(Predicate<Columns> isLeftOut) {
+    rows.keySet().removeIf(isLeftOut);
+    return this;
+  }
+
   static long[] boundsOf(Answer<Lists> answer) {
     return answer.items(lists -> tableIn(lists).boundsMs()).mapToLong(answer::localMs).toArray();
   }

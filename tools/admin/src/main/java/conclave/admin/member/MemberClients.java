@@ -95,9 +95,9 @@ public record MemberClients(
         .or(() -> word("dump").map(MemberClients::pathsBySession));
   }
 
-  /** Servers list only the watches on data. */
+  /** Only Conclave's AdminServer includes the watches on children. */
   public Optional<Map<Long, List<String>>> watches() {
-    return result("watches", ZooKeeperPages.Watches.class)
+    return result("watches?children=true", ZooKeeperPages.Watches.class)
         .map(watches -> pathsBySession(watches.sessionIdToWatchedPaths()))
         .or(() -> word("wchc").map(MemberClients::pathsBySession));
   }

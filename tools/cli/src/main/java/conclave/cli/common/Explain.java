@@ -22,6 +22,8 @@ public final class Explain {
   /** Ends the message of a creation whose parent is missing. */
   public static final String WITH_PARENTS = "; \"create -p\" creates missing parents.";
 
+  public static final String HOW_TO_LOG_IN = "use --auth scheme:credentials, or another --profile";
+
   private Explain() {}
 
   public static CommandFailure failure(ConclaveException e) {
@@ -120,7 +122,9 @@ public final class Explain {
       case NO_AUTH ->
           "Not permitted on "
               + path
-              + "; its ACL requires credentials: use --auth scheme:credentials, or another --profile.";
+              + "; an ACL or a setting protect.* requires other credentials: "
+              + HOW_TO_LOG_IN
+              + ".";
       case AUTH_FAILED -> "The server refused the credentials given with --auth.";
       case INVALID_ACL ->
           "The server does not accept that ACL; use the form scheme:id:cdrwa, as in"

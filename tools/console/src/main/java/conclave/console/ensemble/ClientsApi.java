@@ -13,10 +13,12 @@ import conclave.console.web.Replies;
 import conclave.console.web.Router;
 import conclave.http.Page;
 import conclave.protocol.Paths;
+import conclave.report.Client;
 import conclave.report.Tenants;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,8 +35,14 @@ public final class ClientsApi {
       Optional<Map<Long, List<String>>> watches,
       List<Tenant> tenants) {}
 
+  /** A name or count is null if no member has reported it. */
   private record Summary(
-      String id, @Nullable Connection connection, int ephemeralCount, int watchCount) {}
+      String id,
+      @Nullable Connection connection,
+      @Nullable String user,
+      @Nullable String tenant,
+      @Nullable Integer ephemeralCount,
+      @Nullable Integer watchCount) {}
 
   private static final class Census {
     final long timeMs = System.currentTimeMillis();
@@ -43,12 +51,18 @@ public final class ClientsApi {
     final Map<Long, List<String>> watches = new HashMap<>();
     final List<Tenant> tenants = new ArrayList<>();
     final List<String> silentServers = new ArrayList<>();
+    final Set<String> serversWithoutWatches = new HashSet<>();
+    boolean hasEphemerals;
 
     void add(OfMember member) {
       member.connections().ifPresent(connections::putAll);
       member.ephemerals().ifPresent(ephemerals::putAll);
       member.watches().ifPresent(watches::putAll);
       tenants.addAll(member.tenants());
+      hasEphemerals |= member.ephemerals().isPresent();
+      if (member.watches().isEmpty()) {
+        serversWithoutWatches.add(member.name());
+      }
       if (member.connections().isEmpty()
           || member.ephemerals().isEmpty()
           || member.watches().isEmpty()) {
@@ -60,12 +74,30 @@ public final class ClientsApi {
       return Optional.ofNullable(connections.get(session));
     }
 
-    Summary summary(long session) {
+    Summary summary(long session, Map<Long, Client> clients) {
+      Connection connection = connections.get(session);
+      Client client = clients.get(session);
+      boolean hasWatches =
+          connection == null
+              ? serversWithoutWatches.isEmpty()
+              : !serversWithoutWatches.contains(connection.server());
       return new Summary(
           Replies.hex(session),
-          connections.get(session),
-          ephemerals.getOrDefault(session, List.of()).size(),
-          watches.getOrDefault(session, List.of()).size());
+          connection,
+          client == null ? null : client.user(),
+          client == null ? null : client.tenant(),
+          hasEphemerals ? ephemerals.getOrDefault(session, List.of()).size() : null,
+          hasWatches ? watches.getOrDefault(session, List.of()).size() : null);
+    }
+
+    /** Returns what the filter searches. */
+    String text(long session, Map<Long, Client> clients) {
+      Client client = clients.get(session);
+      return String.join(
+          " ",
+          Replies.hex(session),
+          connection(session).map(Connection::address).orElse(""),
+          client == null ? "" : client.user() + " " + client.tenant());
     }
   }
 
@@ -93,27 +125,29 @@ public final class ClientsApi {
   private Page list(Call call) {
     overseers.require(call);
     Census census = census(call);
-    TextMatch match = new TextMatch(call.query().text("contains", ""));
+    String part = call.query().text("contains", "");
     Set<String> ids = Set.copyOf(call.exchange().request().parameters("session"));
     // A disconnected session keeps its ephemerals until it expires.
-    List<Long> sessions =
+    List<Long> candidates =
         Stream.concat(census.connections.keySet().stream(), census.ephemerals.keySet().stream())
             .distinct()
             .filter(id -> ids.isEmpty() || ids.contains(Replies.hex(id)))
-            .filter(id ->
-                match.isIn(
-                    Replies.hex(id)
-                        + " "
-                        + census.connection(id).map(Connection::address).orElse("")))
             .sorted(
                 Comparator.comparingLong(
                     id -> -census.connection(id).map(Connection::requests).orElse(0L)))
             .toList();
+    // Only a filter needs the names of all sessions.
+    Map<Long, Client> clients =
+        clientsOf(
+            call, part.isEmpty() ? candidates.stream().limit(call.limit()).toList() : candidates);
+    TextMatch match = new TextMatch(part);
+    List<Long> sessions =
+        candidates.stream().filter(id -> match.isIn(census.text(id, clients))).toList();
     return Replies.ok(
         new Clients(
             census.timeMs,
             census.tenants,
-            sessions.stream().limit(call.limit()).map(census::summary).toList(),
+            sessions.stream().limit(call.limit()).map(id -> census.summary(id, clients)).toList(),
             sessions.size(),
             census.silentServers));
   }
@@ -126,7 +160,7 @@ public final class ClientsApi {
     Census census = census(call);
     return Replies.ok(
         new Details(
-            census.summary(id),
+            census.summary(id, clientsOf(call, List.of(id))),
             visible(client, census.ephemerals.getOrDefault(id, List.of())),
             visible(client, census.watches.getOrDefault(id, List.of()))));
   }
@@ -143,6 +177,11 @@ public final class ClientsApi {
                     client.requireListable(Paths.ROOT, path).thenApply(exists -> path)))
             .toList();
     return checks.stream().flatMap(check -> check.join().stream()).toList();
+  }
+
+  private Map<Long, Client> clientsOf(Call call, List<Long> sessions) {
+    return ActivityApi.clientOf(members.all(), overseers.withPasswords(call, members.target()))
+        .clientsOfSessions(sessions);
   }
 
   private Census census(Call call) {

@@ -68,11 +68,14 @@ final class AclHistory implements Changes.Listener<Changes.OfZnode> {
 
   /** Ancestors that are still closed don't count here; see {@link CurrentAccess}. */
   boolean wasReadable(String path, List<Acl> acl, long sinceZxid) {
-    if (!path.equals(Paths.ROOT)
-        && closedUntil.atAndAbove(Paths.parent(path)).stream()
-            .anyMatch(zxid -> zxid >= sinceZxid)) {
-      return false;
-    }
-    return ids.isGranted(acl, Acl.READ) && !protectedLater.contains(path);
+    return !wasBelowClosed(path, sinceZxid)
+        && ids.isGranted(acl, Acl.READ)
+        && !protectedLater.contains(path);
+  }
+
+  /** Whether an ancestor was closed to the visitor since a zxid, and was opened or deleted then. */
+  boolean wasBelowClosed(String path, long sinceZxid) {
+    return !path.equals(Paths.ROOT)
+        && closedUntil.atAndAbove(Paths.parent(path)).stream().anyMatch(zxid -> zxid >= sinceZxid);
   }
 }

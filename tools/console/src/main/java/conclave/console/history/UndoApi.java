@@ -141,6 +141,10 @@ public record UndoApi(Past past, Visitors visitors, WithdrawalCheck withdrawals)
                 permission | (TreePaths.contains(top, path) ? Acl.ADMIN : 0));
     for (Change change : plan) {
       String path = change.path();
+      if (acls.wasBelowClosed(path, 0)) {
+        throw Kind.FORBIDDEN.because(
+            "This undo could reveal znodes whose ancestor was closed to you at some time. Log in as the super user.");
+      }
       listable.computeIfAbsent(
           Paths.parent(path), parent -> client.requireListable(Paths.ROOT, path).join());
       for (Action action : change.actions()) {

@@ -10,6 +10,7 @@ import { Overview } from "./pages/overview.js";
 import { badge, choices, empty } from "./parts/basics.js";
 import { lazy } from "./parts/lazy.js";
 import { LoginDialog, logOut } from "./parts/login.js";
+import { Outage } from "./parts/outage.js";
 import { Failure, whenLoaded } from "./parts/states.js";
 
 const Traffic = lazy(async () => (await import("./pages/traffic.js")).Traffic);
@@ -46,6 +47,7 @@ function useTheme() {
 function Console() {
   useEvent("hashchange");
   useEvent("visibilitychange");
+  useEvent("age");
   // As a key, this discards the state of all components.
   const logouts = useEvent("logout");
   /** @type {Loaded<Api["Info"]>} */
@@ -82,7 +84,9 @@ function Console() {
     </header>
     <${App.Provider} value=${{ info, logIn, isLive: !isPaused && !document.hidden }}
       ><main class="stack" key=${logouts}>
-        ${whenLoaded(loaded, () => html`<${Page} key=${page} page=${page} view=${view} />`)}
+        <${Outage} page=${page}
+          >${whenLoaded(loaded, () => html`<${Page} key=${page} page=${page} view=${view} />`)}<//
+        >
       </main><//
     >
     ${isLoggingIn && html`<${LoginDialog} hasKeys=${info?.hasKeys ?? true} users=${info?.users} close=${() => setLoggingIn(false)} />`}`;

@@ -32,6 +32,11 @@ public final class Refusals {
   private Refusals() {}
 
   public static CommandFailure failure(Shell shell, ConclaveException e) {
+    if (e instanceof RefusedException refused
+        && refused.error() == ErrorCode.NO_AUTH
+        && refused.op() != OpCode.RECONFIG) {
+      return new CommandFailure(ExitCode.REFUSED, denied(shell, refused), e);
+    }
     if (shell.isPlain()) {
       return e instanceof RefusedException refused && refused.error() == ErrorCode.NO_NODE
           ? new CommandFailure(ExitCode.REFUSED, noNode(shell, refused.op(), refused.path()), e)
@@ -55,6 +60,17 @@ public final class Refusals {
           e);
     }
     return Explain.failure(e);
+  }
+
+  private static String denied(Shell shell, RefusedException e) {
+    ConclaveClient client = shell.clientOrNull();
+    Denial denial =
+        client == null
+            ? new Denial("", null)
+            : Denial.of(client.within(FOR_A_HINT), e.op(), e.path());
+    return shell.isPlain()
+        ? "Not permitted on " + e.path() + denial.text(Explain.HOW_TO_LOG_IN)
+        : "Insufficient permission : " + e.path() + denial.text("\"addauth digest user:password\"");
   }
 
   private static String capital(String text) {
@@ -86,10 +102,6 @@ public final class Refusals {
               + "; the znode has a different version, which \"stat "
               + PathText.inCommand(path)
               + "\" shows.";
-      case NO_AUTH ->
-          "Insufficient permission : "
-              + path
-              + "; its ACL requires credentials: \"addauth digest user:password\".";
       case INVALID_ACL ->
           "Acl is not valid : "
               + path

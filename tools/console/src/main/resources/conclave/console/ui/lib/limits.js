@@ -30,6 +30,9 @@ export function quotaName(tenant) {
   return /^([\d.]+|[\da-f]*:[\da-f]*:[\da-f:]*(%.*)?)$/.test(tenant) ? `ip:${tenant}` : tenant;
 }
 
+/** Whether a client quota of this name can apply to a client. @param {string} name */
+export const isQuotaName = (name) => /^(default|[^:/]+:.+|\/[^/]+)$/.test(name);
+
 /** @param {string} name of a quota for clients, or the path that they use first */
 export function limitsPath(name) {
   const parent = name.startsWith("/")

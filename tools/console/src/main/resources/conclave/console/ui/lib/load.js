@@ -1,13 +1,17 @@
 import { createContext } from "preact";
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
+import { setOld } from "./age.js";
 import { hasCode } from "./api.js";
+import { consoleTimeMs } from "./clock.js";
 
 /** A slow load is repeated after this multiple of its duration at the earliest. */
 const PAUSE_FACTOR = 5;
 const RETRY_MS = 3000;
 
 export const App = createContext(
-  /** @type {{info?: Api["Info"], isLive: boolean, logIn?: () => void}} */ ({ isLive: true }),
+  /** @type {{info?: Api["Info"], isLive: boolean, logIn?: () => void, lacksQuorum?: boolean}} */ ({
+    isLive: true,
+  }),
 );
 
 export function useMayWrite() {
@@ -15,11 +19,12 @@ export function useMayWrite() {
 }
 
 /**
- * Loads data, one request at a time. Old data stays while no server is available.
+ * Loads data, one request at a time. Old data stays while no server is available, and the page
+ * says so.
  * @template T
  * @param {unknown[]} subject what is loaded; a change discards the data
  * @param {(signal: AbortSignal, previous: T | undefined, show: (partial: T) => void) => Promise<T>} load
- * @param {{everyMs?: number, version?: number}} options when to load again
+ * @param {{everyMs?: number, version?: number | string}} options when to load again
  * @returns {Loaded<T>}
  */
 export function useLoad(subject, load, { everyMs = 0, version = 0 } = {}) {
@@ -37,10 +42,13 @@ export function useLoad(subject, load, { everyMs = 0, version = 0 } = {}) {
     let data;
     let requested = 0;
     let timer = 0;
+    let loadedMs = 0;
     /** @param {T | undefined} shown @param {unknown} [error] */
     function show(shown, error) {
       data = shown;
       if (!abort.signal.aborted) {
+        loadedMs = error ? loadedMs : consoleTimeMs();
+        setOld(abort, error && data !== undefined ? loadedMs : undefined);
         setState({ key, data, error });
       }
     }
@@ -64,7 +72,8 @@ export function useLoad(subject, load, { everyMs = 0, version = 0 } = {}) {
       } catch (error) {
         const isPassing = hasCode(error, "unavailable", "limit");
         show(isPassing ? data : undefined, error);
-        pauseMs = isPassing ? RETRY_MS : everyMs;
+        // Only a login helps, and that loads again. The servers would count each failure.
+        pauseMs = isPassing ? RETRY_MS : hasCode(error, "unauthenticated") ? 0 : everyMs;
       }
       if (requested > 1) {
         timer = setTimeout(run, performance.now() - startMs);
@@ -74,7 +83,10 @@ export function useLoad(subject, load, { everyMs = 0, version = 0 } = {}) {
       requested = 0;
     }
     current.reload = run;
-    return () => abort.abort();
+    return () => {
+      abort.abort();
+      setOld(abort, undefined);
+    };
   }, [key]);
   useEffect(() => {
     current.reload();

@@ -1,9 +1,10 @@
 import { useState } from "preact/hooks";
+import { dataTimeMs } from "../lib/age.js";
 import { get } from "../lib/api.js";
-import { consoleTimeMs } from "../lib/clock.js";
 import { counted, duration, NONE, number, size } from "../lib/format.js";
 import { html } from "../lib/html.js";
 import { useLoad, useMayWrite } from "../lib/load.js";
+import { operationName } from "../lib/operations.js";
 import { link, navigateOnSubmit } from "../lib/route.js";
 import { tenantRates } from "../lib/tenants.js";
 import {
@@ -26,6 +27,8 @@ import { DefinedTenants } from "./clients/tenants.js";
 /** @typedef {Api["Clients"] & {rates?: Rates}} Census */
 
 const REFRESH = { everyMs: 2000 };
+const LISTING_CURE =
+  "If the server is up, enable its AdminServer. With protect.commands, start the console with an administrator's credentials.";
 const SHOWN_TENANTS = 50;
 const NOTABLE_WAIT_MS_PER_S = 100;
 
@@ -67,8 +70,8 @@ function AllClients({ contains }) {
         <input
           key=${contains}
           name="contains"
-          aria-label="Address or session"
-          placeholder="Address or session"
+          aria-label="Name, address or session"
+          placeholder="Name, address or session"
           defaultValue=${contains}
         /><button>Filter</button>
       </form>
@@ -82,11 +85,7 @@ function AllClients({ contains }) {
 function gaps(servers) {
   return (
     servers.length > 0 &&
-    notice(
-      "warning",
-      `No complete answer from ${servers.join(", ")}`,
-      "If the server is up, enable its AdminServer. The words cons, dump and wchc work too, but ignore ACLs.",
-    )
+    notice("warning", `No complete answer from ${servers.join(", ")}`, LISTING_CURE)
   );
 }
 
@@ -133,10 +132,19 @@ function slowed({ quotaMs, waitedMs }) {
     : badge(`takes turns on a busy server: ${number(waitedMs)} ms/s`, "warning");
 }
 
+/** @template T @param {T | null} value @param {(value: T) => Content} show */
+const known = (value, show) =>
+  value === null ? html`<span class="muted">unknown</span>` : show(value);
+
+/** @param {string} user */
+const nameOf = (user) => (user ? html`<bdi>${user}</bdi>` : NONE);
+
 /** @param {Census} census */
 function sessions({ sessions, total, silentServers }) {
   const rows = table("Sessions", sessions, [
     ["Session", ({ id }) => sessionLink(id)],
+    ["Login", ({ user }) => known(user, nameOf), "wrap"],
+    ["Tenant", ({ tenant }) => known(tenant, code)],
     [
       "Address",
       ({ connection }) =>
@@ -147,12 +155,12 @@ function sessions({ sessions, total, silentServers }) {
     ["Server", ({ connection }) => code(connection?.server)],
     [
       "Connected for",
-      ({ connection }) => (connection ? duration(consoleTimeMs() - connection.sinceMs) : NONE),
+      ({ connection }) => (connection ? duration(dataTimeMs() - connection.sinceMs) : NONE),
       "number",
     ],
     ["Requests", ({ connection }) => number(connection?.requests), "number"],
-    ["Ephemerals", ({ ephemeralCount }) => number(ephemeralCount), "number"],
-    ["Watches", ({ watchCount }) => number(watchCount), "number"],
+    ["Ephemerals", ({ ephemeralCount }) => known(ephemeralCount, number), "number"],
+    ["Watches", ({ watchCount }) => known(watchCount, number), "number"],
   ]);
   const count = html`<small
     >${sessions.length < total && `busiest ${sessions.length} of `}${counted(total, "session")}</small
@@ -167,7 +175,7 @@ function Session({ session }) {
   /** @type {Loaded<Api["ClientDetails"]>} */
   const loaded = useLoad([session], (signal) => get("client", { session }, signal), REFRESH);
   return html`<h1>Session ${session}</h1>
-    ${whenLoaded(loaded, ({ session, ephemerals, watches }) => [session.connection || session.ephemeralCount ? connectionOf(session) : html`<${Departed} session=${session.id} />`, html`<div class="halves">${paths("Ephemeral znodes", ephemerals, session.ephemeralCount)}${paths("Watches on data", watches, session.watchCount)}</div>`])}`;
+    ${whenLoaded(loaded, ({ session, ephemerals, watches }) => [session.connection || session.ephemeralCount ? connectionOf(session) : html`<${Departed} session=${session.id} />`, html`<div class="halves">${paths("Ephemeral znodes", ephemerals, session.ephemeralCount)}${paths("Watched znodes", watches, session.watchCount)}</div>`])}`;
 }
 
 /** What the members remember of a session without a connection. @param {{session: string}} props */
@@ -199,7 +207,7 @@ function Departed({ session }) {
 }
 
 /** @param {Api["Client"]} session */
-function connectionOf({ connection }) {
+function connectionOf({ connection, user, tenant }) {
   if (!connection) {
     return notice(
       "",
@@ -208,18 +216,23 @@ function connectionOf({ connection }) {
     );
   }
   const values = {
+    Login: known(user, nameOf),
+    Tenant: known(tenant, code),
     Address: code(connection.address),
     Server: code(connection.server),
     "Connected since": time(connection.sinceMs),
     Timeout: duration(connection.timeoutMs),
     Requests: number(connection.requests),
-    "Last operation": code(connection.lastOperation),
+    "Last operation": operationName(connection.lastOperation),
   };
   return html`<div class="card padded">${facts(values)}</div>`;
 }
 
-/** @param {string} title @param {string[]} shown @param {number} total */
+/** @param {string} title @param {string[]} shown @param {number | null} total */
 function paths(title, shown, total) {
+  if (total === null) {
+    return html`<${Card} title=${title} aside=${known(total, number)}>${empty(LISTING_CURE)}<//>`;
+  }
   const count = html`<small
     >${shown.length < total && `${number(shown.length)} of `}${number(total)}</small
   >`;

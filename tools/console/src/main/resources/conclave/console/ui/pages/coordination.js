@@ -23,7 +23,7 @@ const NOTHING = { recipes: [], next: null };
 /** @param {{view: View}} props */
 export function Coordination({ view }) {
   const hasKeys = useContext(App).info?.hasKeys;
-  const path = view.path ?? "/";
+  const path = view.path?.replace(/(?<=.)\/$/, "") ?? "/";
   const isOnlyPrefix = hasKeys && !/^\/(.*[^/])?$/.test(path);
   /** @type {Loaded<Found>} */
   const listed = useLoad(
@@ -35,7 +35,7 @@ export function Coordination({ view }) {
     REFRESH,
   );
   const isFallback = listed.data?.isListed === false;
-  const searched = useSearch(view, Boolean(listed.data?.isListed), isFallback);
+  const searched = useSearch({ ...view, path }, Boolean(listed.data?.isListed), isFallback);
   const leaseQuery = view.lease ? onlyLease(view.lease) : { after: view.afterLease };
   /** @type {Loaded<Leases | undefined>} */
   const leases = useLoad(
@@ -73,7 +73,7 @@ export function Coordination({ view }) {
         ><button>Show</button>
       </form>
     </div>
-    ${isFallback && notice("", "This list is not live", "No server lists its ephemerals, so the tree is searched once. Enable the AdminServer, or the word dump.", html`<button onClick=${searched.reload}>Search again</button>`)}
+    ${isFallback && notice("", "This list is not live", "No server lists its ephemerals, so the tree is searched once. Enable the members' AdminServers.", html`<button onClick=${searched.reload}>Search again</button>`)}
     ${whenLoaded(lacksZnode ? { ...listed, data: NOTHING, error: null } : listed, () => isEmpty && html`<div class="card">${empty(["No locks, elections or services here. To see one, run ", code("conclave lock /demo sleep 60")])}</div>`)}
     ${sections(recipes).map(
       ([title, lines]) =>
@@ -81,7 +81,7 @@ export function Coordination({ view }) {
           key=${title}
           title=${title}
           aside=${lines.length > 3 && html`<small>${counted(lines.length, "path")}</small>`}
-          >${headings(lines)}${lines.map((recipe) => html`<${RecipeLine} key=${path + recipe.path + Boolean(recipe.entries[0]?.lease)} recipe=${recipe} startsOpen=${recipe.path === view.path || Boolean(view.lease) || view.path?.startsWith(`${recipe.path}/`)} />`)}<//
+          >${headings(lines)}${lines.map((recipe) => html`<${RecipeLine} key=${path + recipe.path + Boolean(recipe.entries[0]?.lease)} recipe=${recipe} startsOpen=${(view.path && recipe.path === path) || Boolean(view.lease) || view.path?.startsWith(`${recipe.path}/`)} />`)}<//
         >`,
     )}
     ${listed.data?.next && notice("", "There are more", "Enter a path above to see only its subtree.", html`<a class="button" href=${linkWith({ after: listed.data.next })}>Next</a>`)}

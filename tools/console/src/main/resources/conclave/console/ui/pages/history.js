@@ -16,6 +16,7 @@ import { skipped, UndoDialog, undoOf, undoTo } from "./history/undo.js";
 /** @typedef {import("./history/undo.js").Undo} Undo */
 
 const PAGE_CHANGES = 50;
+const REFRESH_MS = 3000;
 /** @type {Record<Api["Change"]["operation"], [string, string?]>} */
 const OPERATIONS = {
   create: ["created", "ok"],
@@ -28,6 +29,12 @@ const OPERATIONS = {
 
 /** @param {{view: View}} props */
 export function History({ view }) {
+  // As a key, the view discards the notice and the dialog of another view.
+  return html`<${Changes} key=${JSON.stringify(view)} view=${view} />`;
+}
+
+/** @param {{view: View}} props */
+function Changes({ view }) {
   const store = storeOf(view);
   const path = view.path ?? store.root;
   const moment = view.at?.trim();
@@ -36,23 +43,27 @@ export function History({ view }) {
   const [undo, setUndo] = useState(/** @type {Undo | null} */ (null));
   const [result, setResult] = useState(/** @type {Api["Plan"] | null} */ (null));
   /** @type {Loaded<Api["History"]>} */
-  const loaded = useLoad([view], (signal) => {
-    const [target, query] = store.locate("history", path);
-    return get(
-      target,
-      {
-        ...query,
-        recursive: !view.only && store.mayHaveChildren(path),
-        grouped: !view.each,
-        at: moment,
-        // The page shows the browser's local time.
-        zone: moment && Intl.DateTimeFormat().resolvedOptions().timeZone,
-        after: view.after,
-        limit: PAGE_CHANGES,
-      },
-      signal,
-    );
-  });
+  const loaded = useLoad(
+    [view],
+    (signal) => {
+      const [target, query] = store.locate("history", path);
+      return get(
+        target,
+        {
+          ...query,
+          recursive: !view.only && store.mayHaveChildren(path),
+          grouped: !view.each,
+          at: moment,
+          // The page shows the browser's local time.
+          zone: moment && Intl.DateTimeFormat().resolvedOptions().timeZone,
+          after: view.after,
+          limit: PAGE_CHANGES,
+        },
+        signal,
+      );
+    },
+    { everyMs: view.after || moment ? 0 : REFRESH_MS },
+  );
   const done = (/** @type {Api["Plan"]} */ plan) => {
     setResult(plan);
     loaded.reload();
@@ -65,7 +76,9 @@ export function History({ view }) {
       .map(({ zxid }) => zxid),
   };
   /** @type {Loaded<Api["Authors"]>} */
-  const { data: authors } = useLoad([ids], (signal) => get("authors", ids, signal));
+  const { data: authors } = useLoad([], (signal) => get("authors", ids, signal), {
+    version: JSON.stringify(ids),
+  });
   const atZxid = loaded.data?.atZxid;
 
   return html`<div class="row">
@@ -113,7 +126,7 @@ function list({ changes, unreadable, notes, next }, store, authors, begin) {
   const items = changes.map((change) => {
     const { path, zxid, deletion } = change;
     const isRestorable = !["create-ephemeral", "end-session"].includes(change.operation);
-    return html`<li class="stack">
+    return html`<li class="stack" key=${zxid + path + change.operation}>
       <div class="row">
         ${time(change.timeMs)}${badge(...OPERATIONS[change.operation])}<span class="grow"
           >${path ? dataLink(path, store.id) : "Keys"}${deletion && html`<a class="count" title="Show each deletion" href=${link("history", { store: store.id, path, at: zxid, each: true })}>${counted(deletion.count, store.noun)}</a>`}</span

@@ -37,13 +37,21 @@ export function Dialog({ title, action, submit, close, isDestructive, disabled, 
     }
   }
 
-  return html`<dialog ref=${dialog} aria-label=${title} onclose=${close}>
+  /** A request that was sent can't be stopped. @param {Event} event */
+  const stayIfBusy = (event) => state.isBusy && event.preventDefault();
+
+  return html`<dialog
+    ref=${dialog}
+    aria-label=${title}
+    closedby=${state.isBusy ? "none" : "closerequest"}
+    oncancel=${stayIfBusy}
+    onclose=${close}
+  >
     <form class="stack" onSubmit=${onSubmit}>
       <h2>${title}</h2>
       ${children}<${Failure} error=${state.error} />
       <footer class="row">
-        <button type="button" onClick=${() => dialog.current?.close()}>${cancel}</button
-        ><button
+        ${!state.isBusy && html`<button type="button" onClick=${() => dialog.current?.close()}>${cancel}</button>`}<button
           class="primary ${isDestructive ? "critical" : ""}"
           disabled=${disabled || state.isBusy}
         >

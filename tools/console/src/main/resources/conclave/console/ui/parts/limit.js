@@ -3,6 +3,7 @@ import { at, hasCode, request } from "../lib/api.js";
 import { html } from "../lib/html.js";
 import {
   isDefined,
+  isQuotaName,
   limitIn,
   limitsPath,
   quotaName,
@@ -11,7 +12,7 @@ import {
 } from "../lib/limits.js";
 import { useLoad } from "../lib/load.js";
 import { Dialog, field, withValue } from "./dialog.js";
-import { whenLoaded } from "./states.js";
+import { notice, whenLoaded } from "./states.js";
 import { TenantDialog } from "./tenant.js";
 
 const LIMITS = /** @type {const} */ (["operationsPerSecond", "bytesPerSecond"]);
@@ -62,8 +63,9 @@ function ClientQuotaDialog({ tenant, close }) {
           TENANT_LIMITS[limit],
           html`<input
             name=${limit}
-            type="number"
-            min="1"
+            inputmode="numeric"
+            pattern="[1-9][0-9]{0,14}"
+            title="A whole number, in digits"
             placeholder="no limit"
             defaultValue=${limitIn(quota?.text ?? "", limit)}
           />`,
@@ -71,13 +73,13 @@ function ClientQuotaDialog({ tenant, close }) {
       )}
     </div>`;
   // The lists hide the hash in the name of a digest user's quota.
-  const disabled = loaded.data === undefined || !name || name.endsWith(":***");
+  const disabled = loaded.data === undefined || !isQuotaName(name) || name.endsWith(":***");
   return html`<${Dialog} title="Limit a client" action="Save" ...${{ submit, close, disabled }}
     ><p class="muted">
       Requests beyond the limits wait, and the sessions stay. Each member applies the limits to its
       own clients.
     </p>
     ${field("Clients", html`<input class="mono" value=${name} onInput=${withValue(setName)} />`, "All of them share the client quota: ip:ADDRESS, sasl:NAME, x509:NAME, digest:USER:HASH, etcd:NAME, or a path that they use first.")}
-    ${whenLoaded(loaded, inputs)}<//
+    ${isQuotaName(name) ? whenLoaded(loaded, inputs) : notice("warning", "No client has such a name", "Use one of the forms above.")}<//
   >`;
 }

@@ -22,7 +22,7 @@ export function notice(state, title, text, action) {
 
 /** @param {{error: unknown, retry?: () => void}} props */
 export function Failure({ error, retry }) {
-  const { logIn } = useContext(App);
+  const { logIn, lacksQuorum } = useContext(App);
   if (!error) {
     return null;
   }
@@ -30,6 +30,9 @@ export function Failure({ error, retry }) {
   const problem = error instanceof Problem ? error.json : { detail: String(error) };
   const { title = "That failed", detail, outcome = "not-applied" } = problem;
   const text = `${detail} ${OUTCOMES[outcome]}`;
+  if (lacksQuorum && hasCode(error, "unavailable")) {
+    return notice("", "No quorum", `This needs a quorum of the members. ${OUTCOMES[outcome]}`);
+  }
   if (hasCode(error, "forbidden", "unauthenticated")) {
     return notice(
       "warning",

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
+import { dataTimeMs } from "../../lib/age.js";
 import { at, get } from "../../lib/api.js";
-import { consoleTimeMs } from "../../lib/clock.js";
 import { counted, duration, NONE, number } from "../../lib/format.js";
 import { html } from "../../lib/html.js";
 import { useLoad } from "../../lib/load.js";
@@ -35,6 +35,8 @@ const HEADINGS = {
   queue: "Items",
   group: "Members",
 };
+/** A contender's znode doesn't show when its wait has ended. */
+const SINCE_REQUEST = "Since request";
 const MOST_ENTRIES = 100;
 const QUEUE_ENTRIES = 10;
 
@@ -74,7 +76,7 @@ function amount(recipe) {
 }
 
 /** @param {Api["Recipe"]} recipe */
-const heldSinceMs = ({ entries }) => entries.find(({ holds }) => holds)?.sinceMs;
+const requestedMs = ({ entries }) => entries.find(({ holds }) => holds)?.sinceMs;
 
 /** @param {Api["Recipe"][]} recipes @returns the headings of the columns of their lines */
 export function headings(recipes) {
@@ -82,7 +84,7 @@ export function headings(recipes) {
   return html`<div class="recipe-headings">
     <small>Path</small><small>${names.size === 1 ? [...names] : "Leader or members"}</small>
     <small class="number">Status</small
-    ><small class="number">${recipes.some(heldSinceMs) && "Age"}</small>
+    ><small class="number">${recipes.some(requestedMs) && SINCE_REQUEST}</small>
   </div>`;
 }
 
@@ -92,7 +94,7 @@ export function headings(recipes) {
  */
 export function RecipeLine({ recipe, startsOpen }) {
   const [isOpen, setOpen] = useState(startsOpen);
-  const sinceMs = heldSinceMs(recipe);
+  const sinceMs = requestedMs(recipe);
   const source = storeOf(recipe) ? "etcd" : recipe.application === "kazoo" && "kazoo";
   return html`<details
     class="recipe"
@@ -103,7 +105,7 @@ export function RecipeLine({ recipe, startsOpen }) {
       <span title=${recipe.path}>${pathCode(recipe.path)}${source && badge(source)}</span>
       <bdi title=${who(recipe)}>${who(recipe)}</bdi>
       <small class="number">${amount(recipe)}</small>
-      <small class="number">${sinceMs && duration(consoleTimeMs() - sinceMs)}</small>
+      <small class="number">${sinceMs && duration(dataTimeMs() - sinceMs)}</small>
     </summary>
     ${isOpen && html`<${Entries} listed=${recipe} />`}
   </details>`;
@@ -180,7 +182,11 @@ function entryTable(recipe, addresses) {
         code(hasToken ? fencingToken : `0x${BigInt(fencingToken).toString(16)}`),
       "number",
     ],
-    ["Age", ({ sinceMs }) => (sinceMs ? duration(consoleTimeMs() - sinceMs) : NONE), "number"],
+    [
+      first || recipe.kind === "semaphore" ? SINCE_REQUEST : "Age",
+      ({ sinceMs }) => (sinceMs ? duration(dataTimeMs() - sinceMs) : NONE),
+      "number",
+    ],
   ]);
 }
 

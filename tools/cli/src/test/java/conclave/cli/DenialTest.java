@@ -1,0 +1,50 @@
+package conclave.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import conclave.cli.common.Captured;
+import conclave.cli.common.ExitCode;
+import conclave.server.auth.Identities;
+import conclave.testkit.ConclaveExtension;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** A refusal with NOAUTH names its cause, and asks for credentials only if there are none. */
+class DenialTest {
+  @RegisterExtension
+  static final ConclaveExtension SERVER =
+      new ConclaveExtension(
+          "protect.root=true",
+          "protect.subtrees=true",
+          "DigestAuthenticationProvider.superDigest=" + Identities.digest("SHA1", "super:s"));
+
+  @RegisterExtension final Captured captured = new Captured();
+
+  private int run(String line) {
+    captured.reset();
+    return Main.execute(
+        Stream.concat(Stream.of(line.split(" ")), Stream.of("--server", SERVER.connectString()))
+            .toArray(String[]::new));
+  }
+
+  private void assertDenied(String line, String end) {
+    assertThat(run(line)).isEqualTo(ExitCode.REFUSED);
+    assertThat(captured.err()).startsWith("Not permitted on /").endsWith(end + "\n");
+  }
+
+  @Test
+  void eachCauseIsNamed() {
+    assertThat(run("create -p /app/open/deep --auth digest:super:s")).isZero();
+    String ann = " --auth digest:ann:a";
+    assertDenied(
+        "create /other" + ann,
+        "protect.root, which admits only administrators, refuses digest:ann.");
+    assertDenied("get /app" + ann, "/app; its ACL refuses digest:ann.");
+    assertDenied("create /app/new" + ann, "; the ACL of /app refuses digest:ann.");
+    assertDenied("get /app/open/deep" + ann, "; the ACL of its ancestor /app refuses digest:ann.");
+    assertDenied(
+        "get /app/open",
+        "/app requires credentials: use --auth scheme:credentials, or another --profile.");
+  }
+}
