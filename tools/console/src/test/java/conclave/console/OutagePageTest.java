@@ -45,7 +45,7 @@ class OutagePageTest {
       killed.forEach(ChildServer::kill);
 
       browser.driver.switchTo().window(windows.get("coordination"));
-      browser.sees("No quorum", "below is from", "This needs a quorum");
+      browser.sees("No quorum", "below is from");
       int ageSeconds = ageSeconds(browser);
       for (var window : windows.entrySet()) {
         browser.driver.switchTo().window(window.getValue());

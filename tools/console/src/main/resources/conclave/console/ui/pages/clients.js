@@ -71,7 +71,7 @@ function AllClients({ contains }) {
           key=${contains}
           name="contains"
           aria-label="Name, address or session"
-          placeholder="Name, address or session"
+          placeholder="Name, address or id"
           defaultValue=${contains}
         /><button>Filter</button>
       </form>

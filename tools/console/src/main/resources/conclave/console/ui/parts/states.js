@@ -31,7 +31,10 @@ export function Failure({ error, retry }) {
   const { title = "That failed", detail, outcome = "not-applied" } = problem;
   const text = `${detail} ${OUTCOMES[outcome]}`;
   if (lacksQuorum && hasCode(error, "unavailable")) {
-    return notice("", "No quorum", `This needs a quorum of the members. ${OUTCOMES[outcome]}`);
+    // The top of the page already says why a read has failed.
+    return retry
+      ? null
+      : notice("critical", "No quorum", `This needs a quorum of the members. ${OUTCOMES[outcome]}`);
   }
   if (hasCode(error, "forbidden", "unauthenticated")) {
     return notice(
