@@ -306,7 +306,8 @@ class FillTest {
                 .mapToObj(i -> port.sendAsync(request, BodyHandlers.discarding()))
                 .toList();
         assertThat(answers.stream().map(each -> each.join().statusCode()))
-            .isSubsetOf(200, 429)
+            // An overloaded stream is unavailable.
+            .isSubsetOf(200, method.endsWith("snapshot") ? 503 : 429, 429)
             .contains(200);
       }
       assertSurvivesAndRestarts();

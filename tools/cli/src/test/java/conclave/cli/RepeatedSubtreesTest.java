@@ -6,12 +6,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.admin.connection.Target;
+import conclave.admin.memory.Memory;
 import conclave.admin.subtree.Copy;
 import conclave.admin.subtree.DirectSession;
 import conclave.admin.subtree.ExportContent;
 import conclave.admin.subtree.Import;
 import conclave.admin.subtree.Kinds;
-import conclave.admin.subtree.Memory;
 import conclave.admin.subtree.Place;
 import conclave.admin.subtree.TreeSession;
 import conclave.cli.common.Captured;

@@ -1,6 +1,6 @@
 package conclave.history;
 
-import conclave.admin.subtree.Memory;
+import conclave.admin.memory.Memory;
 import conclave.keyspace.Event;
 import conclave.keyspace.EventBatch;
 import conclave.keyspace.KeyRange;

@@ -2,7 +2,7 @@ package conclave.history;
 
 import static java.util.Objects.requireNonNull;
 
-import conclave.admin.subtree.Memory;
+import conclave.admin.memory.Memory;
 import conclave.admin.subtree.TreePaths;
 import conclave.admin.subtree.Znode;
 import conclave.protocol.EphemeralOwner;

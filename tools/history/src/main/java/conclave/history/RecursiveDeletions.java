@@ -1,6 +1,6 @@
 package conclave.history;
 
-import conclave.admin.subtree.Memory;
+import conclave.admin.memory.Memory;
 import conclave.admin.subtree.TreePaths;
 import conclave.protocol.PathMap;
 import conclave.protocol.TxnHeader;

@@ -2,7 +2,7 @@ package conclave.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import conclave.admin.subtree.Memory;
+import conclave.admin.memory.Memory;
 import conclave.history.Changes.Content;
 import conclave.history.Changes.Operation;
 import conclave.history.RecursiveDeletions.Deletion;

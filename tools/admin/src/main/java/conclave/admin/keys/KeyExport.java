@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import conclave.admin.keys.KeyException.Kind;
-import conclave.admin.subtree.Memory;
+import conclave.admin.memory.Memory;
 import conclave.admin.subtree.SortedRecords;
 import conclave.admin.text.DataJson;
 import conclave.admin.text.ExportFile;

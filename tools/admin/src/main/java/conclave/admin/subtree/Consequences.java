@@ -2,6 +2,7 @@ package conclave.admin.subtree;
 
 import static java.util.Objects.requireNonNull;
 
+import conclave.admin.memory.Memory;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

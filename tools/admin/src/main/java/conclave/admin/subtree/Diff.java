@@ -1,5 +1,6 @@
 package conclave.admin.subtree;
 
+import conclave.admin.memory.Memory;
 import conclave.protocol.Paths;
 import java.util.Arrays;
 import java.util.Iterator;

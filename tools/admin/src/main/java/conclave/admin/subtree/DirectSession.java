@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import conclave.admin.connection.Target;
+import conclave.admin.memory.Memory;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.client.ConnectString;

@@ -1,5 +1,6 @@
 package conclave.admin.subtree;
 
+import conclave.admin.memory.Memory;
 import conclave.admin.text.ExportFile;
 import conclave.protocol.Paths;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package conclave.admin.subtree;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import conclave.admin.memory.Memory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

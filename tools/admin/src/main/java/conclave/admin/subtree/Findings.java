@@ -1,5 +1,6 @@
 package conclave.admin.subtree;
 
+import conclave.admin.memory.Memory;
 import java.util.Iterator;
 
 /** The znodes that a job can't make equal to their original, by path, in bounded memory. */

@@ -1,5 +1,6 @@
 package conclave.admin.subtree;
 
+import conclave.admin.memory.Memory;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.Map;

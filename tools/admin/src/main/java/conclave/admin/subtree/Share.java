@@ -1,5 +1,7 @@
 package conclave.admin.subtree;
 
+import conclave.admin.memory.Memory;
+
 /** The part of a {@link Memory} that one buffer has. Thread-safe. */
 final class Share implements AutoCloseable {
   private static final long MOST_BYTES = 4 << 20;

@@ -1,5 +1,6 @@
 package conclave.admin.subtree;
 
+import conclave.admin.memory.Memory;
 import conclave.protocol.JuteReader;
 import conclave.protocol.JuteWriter;
 import java.util.Iterator;

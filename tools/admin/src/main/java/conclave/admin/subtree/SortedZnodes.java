@@ -1,5 +1,6 @@
 package conclave.admin.subtree;
 
+import conclave.admin.memory.Memory;
 import java.util.Iterator;
 
 /** Znodes in the order of a {@link TreeWalk}, in bounded memory. Add all before you iterate. */

@@ -1,5 +1,6 @@
 package conclave.admin.subtree;
 
+import conclave.admin.memory.Memory;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

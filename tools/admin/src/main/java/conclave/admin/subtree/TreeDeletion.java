@@ -2,6 +2,7 @@ package conclave.admin.subtree;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import conclave.admin.memory.Memory;
 import conclave.client.ChildPage;
 import conclave.client.ConclaveClient;
 import conclave.client.Outcome;

@@ -1,5 +1,6 @@
 package conclave.admin.subtree;
 
+import conclave.admin.memory.Memory;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.client.Node;

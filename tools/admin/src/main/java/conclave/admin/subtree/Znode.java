@@ -1,5 +1,6 @@
 package conclave.admin.subtree;
 
+import conclave.admin.memory.Memory;
 import conclave.protocol.Acl;
 import conclave.protocol.EphemeralOwner;
 import conclave.protocol.JuteReader;

@@ -1,6 +1,6 @@
 package conclave.admin.text;
 
-import conclave.admin.subtree.Memory;
+import conclave.admin.memory.Memory;
 import conclave.http.TextFiles;
 import conclave.report.json.Json;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package conclave.admin.subtree;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import conclave.admin.memory.Memory;
 import conclave.protocol.Acl;
 import java.util.ArrayList;
 import java.util.List;

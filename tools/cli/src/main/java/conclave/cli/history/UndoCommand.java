@@ -1,8 +1,8 @@
 package conclave.cli.history;
 
 import conclave.admin.connection.Target;
+import conclave.admin.memory.Memory;
 import conclave.admin.subtree.DirectSession;
-import conclave.admin.subtree.Memory;
 import conclave.admin.subtree.Plan;
 import conclave.admin.subtree.PlanWriter;
 import conclave.admin.subtree.SubtreeException;

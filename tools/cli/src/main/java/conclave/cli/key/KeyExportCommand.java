@@ -7,7 +7,7 @@ import conclave.admin.keys.KeyClient;
 import conclave.admin.keys.KeyExport;
 import conclave.admin.keys.KeyJson;
 import conclave.admin.keys.KeyText;
-import conclave.admin.subtree.Memory;
+import conclave.admin.memory.Memory;
 import conclave.admin.subtree.Spool;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;

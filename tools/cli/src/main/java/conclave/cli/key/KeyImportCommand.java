@@ -6,7 +6,7 @@ import conclave.admin.keys.KeyExport;
 import conclave.admin.keys.KeyImport;
 import conclave.admin.keys.KeyImport.Existing;
 import conclave.admin.keys.KeyText;
-import conclave.admin.subtree.Memory;
+import conclave.admin.memory.Memory;
 import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.KeyFailure;

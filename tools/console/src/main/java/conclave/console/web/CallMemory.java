@@ -1,6 +1,6 @@
 package conclave.console.web;
 
-import conclave.admin.subtree.Memory;
+import conclave.admin.memory.Memory;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package conclave.console.znodes;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import conclave.admin.subtree.Memory;
+import conclave.admin.memory.Memory;
 import conclave.admin.subtree.TreeSession;
 import conclave.admin.subtree.Write;
 import conclave.admin.subtree.Znode;

@@ -1,11 +1,11 @@
 package conclave.cli.shell.subtrees;
 
+import conclave.admin.memory.Memory;
 import conclave.admin.subtree.Action;
 import conclave.admin.subtree.Change;
 import conclave.admin.subtree.ExportContent;
 import conclave.admin.subtree.Findings;
 import conclave.admin.subtree.Import;
-import conclave.admin.subtree.Memory;
 import conclave.admin.subtree.Plan;
 import conclave.admin.subtree.SubtreeException;
 import conclave.admin.subtree.TreePaths;

@@ -1,4 +1,4 @@
-package conclave.admin.subtree;
+package conclave.admin.memory;
 
 /** Accounts for the memory that depends on stored data. Thread-safe. */
 public interface Memory {
