@@ -58,7 +58,7 @@ class SecurityStatusTest {
       String admin = ":" + server.server().adminPort();
       assertThat(security(1, server.connectString()))
           .contains(admin, ":" + server.server().etcdClientPort())
-          .contains("admin.serverPort: reads settings, clients", "cure: set protect.commands")
+          .contains("admin.serverPort: reads settings, clients", "then set protect.commands")
           .contains("every client may change /open")
           .endsWith("Data is exposed only to programs on the same machine.\n");
       assertThat(run(1, "status --security --json --timeout 20s " + server.connectString()))

@@ -135,7 +135,8 @@ class SharedAuthorityTest {
     start("ssl.quorum.allowedNames=cn:member");
     assertThat(security())
         .doesNotContain(SHARED)
-        .contains("cure: name the clients in ssl.allowedNames", "No data is exposed");
+        .contains(
+            "cure: name the clients and the super user in ssl.allowedNames", "No data is exposed");
   }
 
   @Test

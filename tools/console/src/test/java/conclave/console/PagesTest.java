@@ -300,7 +300,7 @@ class PagesTest {
         .sees(
             "Data is exposed only to programs on the same machine.",
             "clientPort",
-            "use secureClientPort")
+            "remove clientPort")
         .inspect("security");
     assertThat(browser.driver.findElements(By.tagName("table"))).as("equal members").hasSize(1);
   }

@@ -45,7 +45,8 @@ final class CertificateExposure {
   }
 
   private void add(PortFinding.Level level, String text, String cure) {
-    findings.add(PortFinding.general(level, text, cure));
+    findings.add(
+        PortFinding.general(level, text, Cures.of("docs/operate/tls.md#your-companys-ca", cure)));
   }
 
   /** The command compares the members' lists by this form. */
@@ -67,7 +68,8 @@ final class CertificateExposure {
           WARNING,
           "every certificate of the shared CA connects as a client"
               + (namesEtcdUsers() ? "; one named root controls all keys" : ""),
-          "name the clients in " + (isStartedAsEtcd() ? "--client-cert-allowed-cn" : CLIENTS_LIST));
+          "name the clients and the super user in "
+              + (isStartedAsEtcd() ? "--client-cert-allowed-cn" : CLIENTS_LIST));
     }
     for (AllowedName name : clients) {
       if (members.contains(name)) {

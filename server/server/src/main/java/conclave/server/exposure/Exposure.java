@@ -28,12 +28,14 @@ public final class Exposure {
   private final ServerFacts facts;
   private final ServerConfig config;
   private final Protection protection;
+  private final Cures cures;
   private final List<PortFinding> findings = new ArrayList<>();
 
   private Exposure(ServerFacts facts) {
     this.facts = facts;
     config = facts.config();
     protection = config.security().protection();
+    cures = new Cures(config);
   }
 
   /** Returns a finding for each port, and then those about the whole server. */
@@ -72,28 +74,35 @@ public final class Exposure {
       add(
           WARNING,
           "enforce.auth.schemes has digest, for which any made-up password passes",
-          "require certificates or SASL instead");
+          Cures.of(
+              "docs/operate/acls.md#authentication",
+              "give each client a certificate or a SASL login",
+              "replace digest by x509 or sasl in that setting"));
     }
     if (config.security().x509AllowEmptyName()) {
       add(
           EXPOSED,
           "all certificates with an empty name share an identity, and so their znodes",
-          "set X509AuthenticationProvider.identity=uri or dns, change the ACLs, and remove X509AuthenticationProvider.allowEmptyName");
+          "follow steps 2 to 4 of docs/operate/tls.md#certificates-with-an-empty-name");
     }
     if (config.features().skipAcl()) {
-      add(EXPOSED, "skipACL turns all access checks off", "remove skipACL");
+      add(
+          EXPOSED,
+          "skipACL turns all access checks off",
+          cures.afterSuperUser("docs/operate/acls.md#acls", "remove skipACL"));
     }
     if (!protection.root()) {
       add(
           WARNING,
           "only ACLs keep clients from changing the root and the quotas",
-          "set protect.root=true");
+          cures.afterSuperUser("docs/operate/acls.md#protect-the-root", "set protect.root=true"));
     }
     if (!protection.subtrees()) {
       add(
           WARNING,
           "every client reaches znodes with open ACLs, also below closed ones",
-          "set protect.subtrees=true");
+          cures.afterSuperUser(
+              "docs/operate/acls.md#protect-subtrees", "set protect.subtrees=true"));
     }
   }
 
@@ -104,7 +113,7 @@ public final class Exposure {
       add(
           WARNING,
           "the words " + String.join(", ", words) + " show paths, whatever the ACLs are",
-          "remove them from 4lw.commands.whitelist");
+          cures.wordsWithoutPaths());
     }
   }
 
@@ -119,7 +128,8 @@ public final class Exposure {
           WARNING,
           (due.isAfter(facts.now()) ? "a certificate expires on " : "a certificate has expired on ")
               + due,
-          "renew it, as with \"conclave cert renew\"");
+          Cures.of(
+              "docs/operate/certificates.md#renew", "renew it, as with \"conclave cert renew\""));
     }
   }
 

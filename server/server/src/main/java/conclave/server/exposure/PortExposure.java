@@ -40,12 +40,14 @@ final class PortExposure {
   private final ServerFacts facts;
   private final ServerConfig config;
   private final Protection protection;
+  private final Cures cures;
   private final List<PortFinding> findings = new ArrayList<>();
 
   PortExposure(ServerFacts facts) {
     this.facts = facts;
     config = facts.config();
     protection = config.security().protection();
+    cures = new Cures(config);
   }
 
   List<PortFinding> all() {
@@ -120,8 +122,8 @@ final class PortExposure {
         ? new Access(
             WARNING,
             "reads statistics; the traffic of other clients isn't encrypted",
-            "use secureClientPort, and remove clientPort")
-        : anonymousSessions("use secureClientPort with certificates, and remove clientPort");
+            cures.closedPlainPort())
+        : anonymousSessions(cures.closedPlainPort());
   }
 
   private Access secureClients() {
@@ -130,7 +132,7 @@ final class PortExposure {
     }
     return needsLogin()
         ? Access.closed("reads statistics; sessions need a login")
-        : anonymousSessions("set ssl.clientAuth=need, and ssl.trustStore.location");
+        : anonymousSessions(cures.clientCertificates());
   }
 
   /** The command checks the ACLs at the top, which decide with these settings. */
@@ -155,11 +157,6 @@ final class PortExposure {
   }
 
   private Access etcd(boolean tls) {
-    // Without a certificate, no client could enable the users while protect.keys is set.
-    String cure =
-        tls
-            ? "set protect.keys=true, or run \"etcdctl auth enable\""
-            : "add etcd's user root, and run \"etcdctl auth enable\"";
     if (etcdNeedsCertificate(tls)) {
       return checksEtcdUsers()
           ? needsCertificate(TlsPort.CLIENTS)
@@ -167,15 +164,15 @@ final class PortExposure {
               WARNING,
               "nothing, but every %s controls all keys and users"
                   .formatted(certificateFor(TlsPort.CLIENTS)),
-              cure);
+              Cures.ETCD_USERS);
     }
     if (!checksEtcdUsers()) {
-      return new Access(EXPOSED, "reads and changes all keys and users of etcd", cure);
+      return new Access(EXPOSED, "reads and changes all keys and users of etcd", Cures.ETCD_USERS);
     }
     return tls
         ? Access.closed("reads members and metrics; keys need a user")
         : new Access(
-            WARNING, "reads members and metrics; passwords aren't encrypted", "set sslEtcd=true");
+            WARNING, "reads members and metrics; passwords aren't encrypted", cures.tlsForEtcd());
   }
 
   private void addPortsForMembers() {
@@ -209,20 +206,16 @@ final class PortExposure {
           : new Access(
               EXPOSED,
               "reads and changes all data without TLS, from " + PlainMembers.describe(exempt),
-              PlainMembers.CURE);
+              Cures.of(
+                  "docs/operate/start-as-etcd.md#switch-the-peer-urls-to-tls", PlainMembers.CURE));
     }
     if (security.serverRequiresSasl()) {
       return needsTls
           ? Access.closed("nothing: it needs a login")
-          : new Access(WARNING, "nothing, but the data isn't encrypted", "set sslQuorum=true");
+          : new Access(WARNING, "nothing, but the data isn't encrypted", cures.tlsBetweenMembers());
     }
     return new Access(
-        EXPOSED,
-        "joins the ensemble, and reads and changes all data",
-        "set sslQuorum=true and ssl.quorum.trustStore.location, without portUnification"
-            + (config.ensemble().security().tls().clientAuth() == ServerConfig.ClientAuth.NEED
-                ? ""
-                : " or ssl.quorum.clientAuth"));
+        EXPOSED, "joins the ensemble, and reads and changes all data", cures.tlsBetweenMembers());
   }
 
   private Access adminServer() {
@@ -236,7 +229,8 @@ final class PortExposure {
     return new Access(
         WARNING,
         "reads settings, clients, and open paths and keys that are in use",
-        "set protect.commands=true");
+        cures.afterSuperUser(
+            "docs/operate/acls.md#protect-the-adminserver", "set protect.commands=true"));
   }
 
   /** A console that reaches any port by TLS has the server's certificate, and needs a login. */
@@ -249,7 +243,7 @@ final class PortExposure {
         || (facts.bound().admin() >= 0 && config.adminServer().forceHttps())) {
       return Access.closed("nothing: it needs a login");
     }
-    String cure = "set console.ssl and console.needClientAuth, or remove console.port";
+    String cure = Cures.of("docs/operate/console.md#start-it", Cures.SEPARATE_CONSOLE);
     return facts.bound().etcd() >= 0 && !checksEtcdUsers()
         ? new Access(EXPOSED, "reads and changes all keys, and znodes with open ACLs", cure, true)
         : anonymousSessions(cure);
@@ -265,7 +259,12 @@ final class PortExposure {
           Integer.parseInt(port),
           "false".equalsIgnoreCase(String.valueOf(facts.properties().get(JMX + "authenticate")))
               ? new Access(
-                  EXPOSED, "runs code as the server's user", "set JMXAUTH=true and JMXSSL=true")
+                  EXPOSED,
+                  "runs code as the server's user",
+                  Cures.of(
+                      "docs/reference/other-metrics.md#jmx",
+                      "add -Dcom.sun.management.jmxremote.password.file=FILE to SERVER_JVMFLAGS",
+                      "export JMXAUTH=true"))
               : Access.closed("nothing: it needs a login"));
     }
   }

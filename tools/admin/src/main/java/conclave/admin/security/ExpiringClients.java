@@ -15,7 +15,7 @@ import java.util.List;
 final class ExpiringClients {
   private static final Duration MIN_LIFE = Duration.ofDays(30);
   private static final String CURE =
-      "renew it, as with \"conclave cert renew\", and reconnect the client";
+      "renew it, as with \"conclave cert renew\", and reconnect the client. See docs/operate/certificates.md#renew";
 
   private ExpiringClients() {}
 

@@ -81,7 +81,8 @@ public record SecurityReport(List<SecurityFinding> findings) {
                 Level.WARNING,
                 "",
                 "withdrawn certificates still connect: " + gap,
-                StoredWithdrawals.cure(ensemble)))
+                StoredWithdrawals.cure(ensemble)
+                    + ". See docs/operate/certificates.md#withdraw-a-certificate"))
         .stream()
         .toList();
   }
@@ -97,7 +98,7 @@ public record SecurityReport(List<SecurityFinding> findings) {
                 Level.WARNING,
                 each.address(),
                 "a client that learns a session's id can resume it, with any certificate",
-                "set protect.sessions=true"))
+                "set protect.sessions=true. See docs/operate/acls.md#protect-sessions-and-keys"))
         .toList();
   }
 
@@ -223,6 +224,10 @@ public record SecurityReport(List<SecurityFinding> findings) {
                 Collectors.toList()))
         .values()
         .forEach(same -> text.append(advice(same)));
+    if (findings.stream().anyMatch(each -> each.cure().matches("(.*; then )?(set|remove) .*"))) {
+      text.append(
+          "Change settings on all members, and restart them one at a time after each step.\n");
+    }
     return text + verdict();
   }
 
@@ -252,6 +257,9 @@ public record SecurityReport(List<SecurityFinding> findings) {
             first.level().word(),
             first.port().isEmpty() ? first.text() : first.port() + ": " + first.text(),
             servers.isEmpty() ? "" : "         on: " + servers + "\n",
-            first.cure());
+            first
+                .cure()
+                .replace("; then ", ";\n               then ")
+                .replace(". See docs/", ".\n               See docs/"));
   }
 }

@@ -76,7 +76,7 @@ record TopAcls(ConclaveClient client, boolean admitsAnonymous) {
               "x509 with an empty name is in the ACL of "
                   + names(shared)
                   + "; at ZooKeeper, every certificate without a subject has that identity",
-              "set X509AuthenticationProvider.identity=uri or dns, and name each application in its ACLs"));
+              "follow steps 2 to 4 of docs/operate/tls.md#certificates-with-an-empty-name"));
     }
     if (!hidden.isEmpty()) {
       // Such an ACL doesn't let every client read, but it may let every client write.
@@ -95,7 +95,7 @@ record TopAcls(ConclaveClient client, boolean admitsAnonymous) {
         admitsAnonymous ? Level.EXPOSED : Level.WARNING,
         "",
         text,
-        "give each to its application, by setAcl or \"conclave cert client\"");
+        "make sure that you can log in as a super user; then give each application a login; then run \"setAcl -R PATH SCHEME:ID:cdrw\" as the super user. See docs/operate/acls.md#super-users");
   }
 
   private void collect(String parent, int depth, Found found) {

@@ -6,6 +6,8 @@ import { badge, Card, code, table } from "../parts/basics.js";
 import { whenLoaded } from "../parts/states.js";
 
 const REFRESH = { everyMs: 30_000 };
+const HOW =
+  "Change settings on all members, and restart them one at a time after each step. The folder docs is part of Conclave's installation.";
 const STATES = { ok: "ok", warning: "warning", unknown: "warning", exposed: "critical" };
 
 export function Security() {
@@ -13,7 +15,11 @@ export function Security() {
   const loaded = useLoad([], (signal) => get("security", {}, signal), REFRESH);
   return whenLoaded(
     loaded,
-    (report) => [verdict(report), equalMembers(report.findings).map(ports)],
+    (report) => [
+      verdict(report),
+      equalMembers(report.findings).map(ports),
+      report.level !== "ok" && html`<p class="muted">${HOW}</p>`,
+    ],
     "Asking the members…",
   );
 }
