@@ -1,8 +1,8 @@
 package conclave.state;
 
 /**
- * The rule for a limit on memory that all tenants share: when it is reached, the large users are
- * refused, and the small ones continue in a reserve beyond it.
+ * The rule for a limit on memory that all tenants share: when it is reached, those that use much
+ * are refused, and the small ones continue in a reserve beyond it.
  */
 public final class MemoryLimit {
   /** A user is small if it has at most this fraction of the limit. */

@@ -113,7 +113,7 @@ final class CompareCommand implements Callable<Integer> {
           "scenarios to run: ${COMPLETION-CANDIDATES} (default: all except SOAK, NEIGHBOURS,"
               + " OVERLOAD, SIZING, ZNODES, CONNECTIONS, LARGE, PAUSES, EVERYDAY and STARVED)."
               + " The last three run"
-              + " alone, beside ZooKeeper and etcd. EVERYDAY is a light load on new ensembles, for"
+              + " alone, compared with ZooKeeper and etcd. EVERYDAY is a light load on new ensembles, for"
               + " ten minutes with each API. STARVED overloads ensembles that are short of CPU")
   private List<Choice> only = List.of();
 

@@ -90,7 +90,7 @@ public final class Settings {
   static final Setting<Integer> ETCD_METRICS_PORT =
       ALL.ownInFile("etcdMetricsPort", port())
           .help(
-              "This port has [etcd's probes and metrics](../operate/monitoring.md#probes-of-etcd).");
+              "The port for [etcd's probes and metrics](../operate/monitoring.md#probes-of-etcd).");
   static final Setting<String> ETCD_CLIENT_PORT_ADDRESS =
       ALL.ownInFile("etcdClientPortAddress", host("loopback"))
           .help("`etcdClientPort` listens at this address.");
@@ -114,7 +114,7 @@ public final class Settings {
           .help("[`conclave etcd`](../operate/start-as-etcd.md) writes the member's name here.");
   public static final Setting<String> ETCD_CLUSTER_TOKEN =
       ALL.ownInFile("etcdClusterToken", optional("text"))
-          .help("This is the member's `--initial-cluster-token`.");
+          .help("The member's `--initial-cluster-token`.");
   public static final Setting<Boolean> ETCD_CLUSTER_EXISTS =
       ALL.ownInFile("etcdClusterExists", flag(false))
           .help("The member's `--initial-cluster-state` is `existing`, so it founds no ensemble.");
@@ -125,7 +125,7 @@ public final class Settings {
   public static final Setting<Long> ETCD_QUOTA_BACKEND_BYTES =
       ALL.own("etcdQuotaBackendBytes", share("heap / 4", "bytes"))
           .help(
-              "This limits the [memory for keys](../operate/etcd.md#database-space-exceeded). The leader's value counts.");
+              "The most [memory for keys](../operate/etcd.md#database-space-exceeded). The leader's value counts.");
   static final Setting<String> ETCD_AUTO_COMPACTION_MODE =
       ALL.own("etcdAutoCompactionMode", optional("as in etcd").noDefault("periodic"))
           .etcdFlag(TEXT, "auto-compaction-mode", "periodic")
@@ -136,23 +136,24 @@ public final class Settings {
               "etcdAutoCompactionRetention",
               optional("as in etcd").noDefault("10m unless clients compact"))
           .etcdFlag(TEXT, "auto-compaction-retention", "0")
-          .help("This is the length of the history. The leader's value counts.");
+          .help("The length of the history. The leader's value counts.");
   static final Setting<Integer> ETCD_MAX_TXN_OPS =
       ALL.own("etcdMaxTxnOps", integer(Limits.DEFAULT.operations(), 1, "operations"))
           .etcdFlag(NUMBER, "max-txn-ops")
           .help(
-              "This limits the [size of a transaction](../operate/etcd.md#large-requests). Use the same value on all members.");
+              "The largest [size of a transaction](../operate/etcd.md#large-requests). Use the same value on all members.");
   static final Setting<Long> ETCD_MAX_REQUEST_BYTES =
       ALL.own("etcdMaxRequestBytes", whole(Etcd.DEFAULT_REQUEST_BYTES, 1, "bytes"))
           .etcdFlag(NUMBER, "max-request-bytes")
-          .help("This limits a request; at most 15 MiB apply. Use the same value on all members.");
+          .help(
+              "The largest request. A value above 15 MiB counts as 15 MiB. Use the same value on all members.");
   static final Setting<Integer> ETCD_MAX_CONCURRENT_STREAMS =
       ALL.own("etcdMaxConcurrentStreams", integer(10_000, 1, "calls"))
           .etcdFlag(LIMIT, "max-concurrent-streams")
-          .help("This limits the calls of one connection.");
+          .help("The most calls at a time on one connection.");
   static final Setting<Integer> ETCD_MAX_WATCHERS =
       ALL.own("etcdMaxWatchers", integer(100_000, 1, "watchers"))
-          .help("This limits the watchers of one connection.");
+          .help("The most watchers of one connection.");
   static final Setting<Integer> ETCD_PROGRESS_NOTIFY_INTERVAL =
       ALL.own("etcdProgressNotifyInterval", integer(600_000, 1, "ms"))
           .etcdFlag(DURATION, "watch-progress-notify-interval", "10m")
@@ -175,7 +176,7 @@ public final class Settings {
           .help("etcd's `Status` reports this [version](../develop/etcd.md#reported-versions).");
   static final Setting<Integer> CLIENT_PORT_LISTEN_BACKLOG =
       ALL.inFile("clientPortListenBacklog", integer(-1, -1, "connections"))
-          .help("This limits the accept queue. -1 is the system's default.");
+          .help("The length of the accept queue. -1 is the system's default.");
   static final Setting<Boolean> CLIENT_TCP_KEEP_ALIVE =
       ALL.lenient("clientTcpKeepAlive", flag(false))
           .help("Client connections have TCP keep-alive.");
@@ -186,13 +187,13 @@ public final class Settings {
 
   public static final Setting<Integer> TICK_TIME =
       ALL.inFile("tickTime", integer(3000, 1, Integer.MAX_VALUE / 20, "ms"))
-          .help("This is the unit of the timeouts. Without a file, the default is 2000.");
+          .help("The unit of the timeouts. Without a file, the default is 2000.");
   static final Setting<Integer> MIN_SESSION_TIMEOUT =
       ALL.inFile("minSessionTimeout", integer(-1, -1, "ms"))
-          .help("This is the smallest session timeout. -1 means 2 ticks, by default 6000 ms.");
+          .help("The smallest session timeout. -1 means 2 ticks, by default 6000 ms.");
   public static final Setting<Integer> MAX_SESSION_TIMEOUT =
       ALL.inFile("maxSessionTimeout", integer(-1, -1, "ms"))
-          .help("This is the largest session timeout. -1 means 20 ticks, by default 60000 ms.");
+          .help("The largest session timeout. -1 means 20 ticks, by default 60000 ms.");
   static final Setting<Integer> NIO_SESSIONLESS_CNXN_TIMEOUT =
       ALL.lenient("nio.sessionlessCnxnTimeout", integer(10_000, 1, "ms"))
           .note("ZooKeeper limits only the time to begin a session.")
@@ -213,11 +214,10 @@ public final class Settings {
 
   public static final Setting<Integer> MAX_CLIENT_CNXNS =
       ALL.inFile("maxClientCnxns", integer(60, -1, "connections"))
-          .help(
-              "This limits the connections from one address to one port. 0 or -1 means no limit.");
+          .help("The most connections from one address to one port. 0 or -1 means no limit.");
   public static final Setting<Integer> MAX_CNXNS =
       ALL.property("maxCnxns", integer(0, -1, "connections"))
-          .help("This limits the connections to one port. 0 or -1 means no limit.");
+          .help("The most connections to one port. 0 or -1 means no limit.");
   static final Setting<Integer> GLOBAL_OUTSTANDING_LIMIT =
       ALL.lenient("globalOutstandingLimit", integer(1000, 1, "requests"))
           .help(
@@ -231,7 +231,8 @@ public final class Settings {
           .help("A request of this size is large. With -1, no request is large.");
   static final Setting<Integer> LARGE_REQUEST_MAX_BYTES =
       ALL.lenient("largeRequestMaxBytes", integer(100 * 1024 * 1024, 1, "bytes"))
-          .help("This limits all large requests in process. Beyond it, the connection is closed.");
+          .help(
+              "The most memory for all large requests in process. Beyond it, the connection is closed.");
   static final Setting<Long> MAX_CLIENT_REQUEST_BYTES =
       ALL.own("maxClientRequestBytes", whole(16 << 20, 1, "bytes"))
           .help(
@@ -242,33 +243,33 @@ public final class Settings {
   static final Setting<Long> MAX_UNREAD_BYTES =
       ALL.own("maxUnreadBytes", share("heap / 4", "bytes"))
           .help(
-              "This limits all unsent replies, requests and identities. The largest connection is closed.");
+              "The most memory for unsent replies, requests and identities. Beyond it, the connection that has most is closed.");
   static final Setting<Long> MAX_CLIENT_WATCH_BYTES =
       ALL.own("maxClientWatchBytes", share("heap / 8", "bytes"))
-          .help("This limits the watches of a connection. Further ones get BADARGUMENTS.");
+          .help("The most memory for the watches of a connection. Further ones get BADARGUMENTS.");
   static final Setting<Long> MAX_WATCH_BYTES =
       ALL.own("maxWatchBytes", share("heap / 4", "bytes"))
-          .help("This limits all watches. Beyond it, clients with many get BADARGUMENTS.");
+          .help("The most memory for watches. Beyond it, clients with many get BADARGUMENTS.");
   static final Setting<Long> MAX_SESSIONS =
       ALL.own("maxSessions", share("heap / 4096", "sessions"))
-          .help("This limits all sessions. Beyond it, clients with many are refused.");
+          .help("The most sessions. Beyond it, clients with many are refused.");
   static final Setting<Long> MAX_MEMORY_BYTES =
       ALL.own("maxMemoryBytes", share("heap × 0.7", "bytes"))
           .help(
-              "This limits [all kinds of memory together](memory.md#the-shared-budget). Beyond it, large users are refused.");
+              "The limit for [all kinds of memory together](memory.md#the-shared-budget). Beyond it, the branches and clients that use much can't add more.");
   static final Setting<Long> MAX_TREE_BYTES =
       ALL.own("maxTreeBytes", share("heap × 0.6", "bytes"))
           .help(
-              "This limits all znodes and ACLs, [less etcd's keys](memory.md#a-full-tree). Beyond it, large branches get BADARGUMENTS.");
+              "The most memory for znodes and ACLs, [less etcd's keys](memory.md#a-full-tree). Beyond it, large branches get BADARGUMENTS.");
   static final Setting<Integer> MAX_AUTH_INFO_BYTES =
       ALL.own("maxAuthInfoBytes", integer(64 * 1024, 1, "bytes"))
-          .help("This limits the identities of a connection. Further ones get AUTHFAILED.");
+          .help("The most memory for the identities of a connection. Further ones get AUTHFAILED.");
   static final Setting<Integer> MAX_ACL_ENTRIES =
       ALL.own("maxAclEntries", integer(1000, 1, "entries"))
-          .help("This limits the entries of one ACL. A longer one gets INVALIDACL.");
+          .help("The most entries of one ACL. A longer one gets INVALIDACL.");
   static final Setting<Long> EPHEMERAL_NODES_TOTAL_BYTE_LIMIT =
       ALL.own("ephemeralNodes.total.byte.limit", whole(0, -1, "bytes").noDefault("`2097102`"))
-          .help("This limits the paths of a session's ephemerals. -1 means no limit.");
+          .help("The most bytes for the paths of a session's ephemerals. -1 means no limit.");
   static final Setting<Integer> REQUEST_THROTTLE_MAX_REQUESTS =
       ALL.property("request_throttle_max_requests", integer(0, -1, "requests"))
           .misnamed("requestThrottleLimit")
@@ -292,7 +293,7 @@ public final class Settings {
   static final Setting<Integer> THROTTLE_TOKENS =
       ALL.property("connection_throttle_tokens", integer(0, 0, "tokens"))
           .misnamed("connectionMaxTokens")
-          .help("This is the size of the token bucket for new sessions. 0 means no limit.");
+          .help("The size of the token bucket for new sessions. 0 means no limit.");
   static final Setting<Integer> THROTTLE_FILL_TIME =
       ALL.lenient("connection_throttle_fill_time", integer(1, 1, "ms"))
           .misnamed("connectionTokenFillTime")
@@ -300,7 +301,7 @@ public final class Settings {
   static final Setting<Integer> THROTTLE_FILL_COUNT =
       ALL.lenient("connection_throttle_fill_count", integer(1, 0, "tokens"))
           .misnamed("connectionTokenFillCount")
-          .help("This many tokens are added at each interval.");
+          .help("The number of tokens that are added at each interval.");
   static final Setting<Integer> THROTTLE_FREEZE_TIME =
       ALL.property("connection_throttle_freeze_time", integer(-1, -1, "ms"))
           .misnamed("connectionFreezeTime")
@@ -331,7 +332,8 @@ public final class Settings {
           .help("A local session costs this much.");
   static final Setting<Integer> NIO_NUM_SELECTOR_THREADS =
       ALL.lenient("nio.numSelectorThreads", integer(0, 0, 1000, "threads"))
-          .help("This many event loops serve clients. With 0, the number of cores decides.");
+          .help(
+              "The number of event loops that serve clients. With 0, the number of cores decides.");
   static final Setting<Boolean> LEGACY_ERROR_CODES =
       ALL.own("legacyErrorCodes", flag(false))
           .help(
@@ -364,7 +366,7 @@ public final class Settings {
           .help("The scheme `digest` uses this algorithm. Use the same on all servers.");
   public static final Setting<String> DIGEST_SUPER_DIGEST =
       ALL.property("DigestAuthenticationProvider.superDigest", optional("text"))
-          .help("This is `super:<hash>` of the super user.");
+          .help("The super user's login, as `super:<hash>`.");
   static final Setting<String> X509_SUPER_USER =
       ALL.property("X509AuthenticationProvider.superUser", optional("subject"))
           .help("A certificate with this subject is a super user.");
@@ -372,26 +374,26 @@ public final class Settings {
       ALL.own(
               "X509AuthenticationProvider.identity",
               constant(CertificateIdentity.SUBJECT, "use subject, cn, dns or uri"))
-          .help("This selects [the name](../operate/tls.md#identities) that a certificate proves.");
+          .help("[The name](../operate/tls.md#identities) that a certificate proves.");
   public static final Setting<Boolean> X509_ALLOW_EMPTY_NAME =
       ALL.own("X509AuthenticationProvider.allowEmptyName", flag(false))
           .help(
               "All certificates with [an empty name](../operate/tls.md#certificates-with-an-empty-name) share an identity.");
   static final Setting<String> SUPER_USER =
-      ALL.property("superUser", optional("text")).help("This SASL name is a super user.");
+      ALL.property("superUser", optional("text")).help("The SASL name of a super user.");
   static final Setting<String> SUPER_USER_N =
       ALL.property("superUser.N", optional("text"))
           .family("superUser")
           .help("These SASL names are further super users.");
   static final Setting<Secret> SASL_SUPER_PASSWORD =
       ALL.property("SASLAuthenticationProvider.superPassword", secret())
-          .help("This is the password of the SASL user `super`, for DIGEST-MD5.");
+          .help("The password of the SASL user `super`, for DIGEST-MD5.");
   static final Setting<String> LET_ANY_SASL_USER_DO_X =
       ALL.property("letAnySaslUserDoX", optional("text"))
           .help("ACL entries for this SASL user apply to all SASL users.");
   static final Setting<String> SASL_SERVERCONFIG =
       ALL.property("sasl.serverconfig", text("Server", "text"))
-          .help("This section of the JAAS file applies to clients.");
+          .help("The JAAS file's section for clients.");
   static final Setting<Boolean> ALLOW_SASL_FAILED_CLIENTS =
       ALL.lenient("allowSaslFailedClients", flag(false))
           .help("A client that fails SASL continues without it.");
@@ -458,7 +460,7 @@ public final class Settings {
               "A new log file begins at this size. With -1, it begins [with each snapshot](../operate/sizing.md#snapshots).");
   static final Setting<Integer> MAX_BATCH_SIZE =
       ALL.lenient("maxBatchSize", integer(1000, 0, "transactions"))
-          .help("This limits the transactions in one sync. 0 means no limit.");
+          .help("The most transactions in one sync. 0 means no limit.");
   static final Setting<Long> FLUSH_DELAY =
       ALL.lenient("flushDelay", whole(0, 0, "ms"))
           .help("A sync waits at most this long for more transactions.");
@@ -480,7 +482,7 @@ public final class Settings {
       ALL.lenient(
               "snapSizeLimitInKb",
               whole(4_194_304, Long.MIN_VALUE / 1024, Long.MAX_VALUE / 1024, "KiB"))
-          .help("This limits the log between two snapshots. 0 or less means no limit.");
+          .help("The largest size of the log between two snapshots. 0 or less means no limit.");
   static final Setting<Compression> SNAPSHOT_COMPRESSION_METHOD =
       ALL.lenient(
               "snapshot.compression.method",
@@ -510,7 +512,7 @@ public final class Settings {
   static final Setting<Integer> COMMIT_LOG_COUNT =
       ALL.lenient("commitLogCount", atLeast(500, 500, "transactions"))
           .decimal()
-          .help("This many transactions stay in memory for followers that reconnect.");
+          .help("The number of transactions that stay in memory for followers that reconnect.");
   static final Setting<Double> SNAPSHOT_SIZE_FACTOR =
       ALL.lenient("snapshotSizeFactor", fraction(0.33, -100, 100, "ratio"))
           .help("A leader sends its log, not a snapshot, up to this part of the snapshot's size.");
@@ -534,7 +536,7 @@ public final class Settings {
           .help("Server N has this many votes in its group.");
   public static final Setting<String> PEER_TYPE =
       ALL.inFile("peerType", word("participant", "use participant or observer", "observer"))
-          .help("This role applies if the `server.N` line has none.");
+          .help("The server's role, if its `server.N` line has none.");
   public static final Setting<Integer> INIT_LIMIT =
       ALL.inFile("initLimit", integer(0, 0, "ticks").shownAs("required in an ensemble"))
           .note("In Conclave, a transfer that makes progress may take longer.")
@@ -572,11 +574,11 @@ public final class Settings {
           .help("[Members can change while the ensemble runs](../operate/members.md).");
   public static final Setting<Path> DYNAMIC_CONFIG_FILE =
       ALL.inFile("dynamicConfigFile", path())
-          .help("This file has the members. The server writes it.");
+          .help("The file with the members. The server writes it.");
   static final Setting<Path> ORACLE_PATH =
       ALL.inFile("oraclePath", path())
           .help(
-              "This file [lets one of two voters continue alone](../operate/ensembles.md#two-servers-and-an-oracle).");
+              "The file that [lets one of two voters continue alone](../operate/ensembles.md#two-servers-and-an-oracle).");
   static final Setting<Boolean> LEADER_SERVES =
       ALL.property("leaderServes", yesNo(true))
           .note("ZooKeeper's leader then shows no state in `srvr`.")
@@ -587,12 +589,12 @@ public final class Settings {
   static final Setting<Integer> OBSERVER_MASTER_SIZE_LIMIT =
       ALL.lenient("observerMaster.sizeLimit", integer(32 << 20, 1, "bytes"))
           .note("Conclave caps it at 6.25 % of the heap.")
-          .help("This limits the transactions that a follower keeps for its observers.");
+          .help("The most memory for the transactions that a follower keeps for its observers.");
   static final Setting<Boolean> SYNC_ENABLED =
       ALL.inFile("syncEnabled", flag(true)).help("Observers write a log and snapshots.");
   static final Setting<Boolean> OBSERVER_SYNC_ENABLED =
       ALL.property("observer.syncEnabled", flag(true).noDefault("syncEnabled"))
-          .help("This takes precedence over `syncEnabled`, and is also a JVM flag.");
+          .help("Like `syncEnabled`, but it takes precedence, and is also a JVM flag.");
   static final Setting<Integer> OBSERVER_RECONNECT_DELAY_MS =
       ALL.lenient("observer.reconnectDelayMs", integer(0, 0, "ms"))
           .help("An observer pauses this long before it connects again.");
@@ -615,21 +617,20 @@ public final class Settings {
           .help("A leader always sends a snapshot. This is for tests.");
   static final Setting<Integer> FASTLEADER_MIN_NOTIFICATION_INTERVAL =
       ALL.lenient("fastleader.minNotificationInterval", integer(200, 1, "ms"))
-          .help("This is the first interval between repeated votes.");
+          .help("The first interval between repeated votes.");
   static final Setting<Integer> FASTLEADER_MAX_NOTIFICATION_INTERVAL =
       ALL.lenient("fastleader.maxNotificationInterval", integer(60_000, 1, "ms"))
-          .help("This is the longest interval between repeated votes.");
+          .help("The longest interval between repeated votes.");
   static final Setting<Integer> CNX_TIMEOUT =
       ALL.property("cnxTimeout", integer(5000, 1, "ms"))
           .note("ZooKeeper limits only the time to connect.")
-          .help(
-              "This limits the time to connect to an election port, and for unacknowledged bytes.");
+          .help("The longest time to connect to an election port, and for unacknowledged bytes.");
   static final Setting<Integer> QUORUM_CNXN_TIMEOUT_MS =
       ALL.lenient("quorumCnxnTimeoutMs", integer(-1, -1, "ms"))
-          .help("This limits the time for the greeting on an election port. -1 means `syncLimit`.");
+          .help("The longest time for the greeting on an election port. -1 means `syncLimit`.");
   public static final Setting<Integer> ELECTION_PORT_BIND_RETRY =
       ALL.lenient("electionPortBindRetry", integer(3, 0, "attempts"))
-          .help("This limits the attempts to open the election port. 0 means no limit.");
+          .help("The most attempts to open the election port. 0 means no limit.");
   public static final Setting<Boolean> QUORUM_LISTEN_ON_ALL_IPS =
       ALL.inFile("quorumListenOnAllIPs", flag(false))
           .help("The ports between servers listen on all addresses.");
@@ -645,7 +646,7 @@ public final class Settings {
           .help("A `server.N` line may have several addresses, separated by a vertical bar.");
   static final Setting<Boolean> QUORUM_AUTH_ENABLE_SASL =
       ALL.inFile("quorum.auth.enableSasl", flag(false))
-          .help("This enables [SASL between servers](../operate/acls.md#sasl-between-servers).");
+          .help("The servers use [SASL with each other](../operate/acls.md#sasl-between-servers).");
   static final Setting<Boolean> QUORUM_AUTH_LEARNER_REQUIRE_SASL =
       ALL.inFile("quorum.auth.learnerRequireSasl", flag(false))
           .help("The server connects only to servers that accept SASL.");
@@ -654,13 +655,13 @@ public final class Settings {
           .help("The server accepts only servers that use SASL.");
   static final Setting<String> QUORUM_AUTH_LEARNER_SASL_LOGIN_CONTEXT =
       ALL.inFile("quorum.auth.learner.saslLoginContext", text("QuorumLearner", "text"))
-          .help("This JAAS section applies when the server connects.");
+          .help("The JAAS section for the connections that the server opens.");
   static final Setting<String> QUORUM_AUTH_SERVER_SASL_LOGIN_CONTEXT =
       ALL.inFile("quorum.auth.server.saslLoginContext", text("QuorumServer", "text"))
-          .help("This JAAS section applies when the server accepts a connection.");
+          .help("The JAAS section for the connections that the server accepts.");
   static final Setting<String> QUORUM_AUTH_KERBEROS_SERVICE_PRINCIPAL =
       ALL.inFile("quorum.auth.kerberos.servicePrincipal", text("zkquorum/localhost", "text"))
-          .help("This is the principal of the other server. `_HOST` is its host.");
+          .help("The principal of the other server. `_HOST` is its host.");
   static final Setting<Boolean> KERBEROS_CANONICALIZE_HOST_NAMES =
       ALL.lenient("kerberos.canonicalizeHostNames", flag(false))
           .help("`server.N` lines may have aliases of the principals' hosts.");
@@ -712,7 +713,7 @@ public final class Settings {
       ALL.property("admin.rateLimiterIntervalInMS", integer(300_000, 0, "ms"))
           .decimal()
           .note("For `snapshot`, ZooKeeper takes the value as microseconds.")
-          .help("This is the least time between two snapshots, and between two restores.");
+          .help("The least time between two snapshots, and between two restores.");
   public static final Setting<MetricsProvider> METRICS_PROVIDER_CLASS_NAME =
       ALL.inFile(
               "metricsProvider.className",
@@ -777,7 +778,7 @@ public final class Settings {
   public static final Setting<Integer> JUTE_MAXBUFFER =
       ALL.onCommandLine("jute.maxbuffer", integer(0xfffff, 1, "bytes"))
           .note("Conclave [caps it](memory.md#limits-above-the-heap) at 6.25 % of the heap.")
-          .help("This limits a request. Use the same value on all servers and clients.");
+          .help("The largest request. Use the same value on all servers and clients.");
   static final Setting<Boolean> READONLYMODE_ENABLED =
       ALL.onCommandLine("readonlymode.enabled", flag(false))
           .help(
@@ -793,18 +794,18 @@ public final class Settings {
           .help("A container that never had a child is deleted at this age. 0 means never.");
   public static final Setting<String> JAVA_SECURITY_AUTH_LOGIN_CONFIG =
       ALL.external("java.security.auth.login.config", optional("path"))
-          .help("This is the JAAS file for SASL and Kerberos.");
+          .help("The JAAS file for SASL and Kerberos.");
   static final Setting<String> CONCLAVE_LOG_LEVEL =
       ALL.external("conclave.log.level", text("INFO", "level"))
           .note(OWN)
-          .help("This is the least severe level that is logged.");
+          .help("The least severe level that is logged.");
   static final Setting<String> CONCLAVE_LOG_FORMAT =
       ALL.external("conclave.log.format", text("text", "format"))
           .note(OWN)
           .help("With `json`, each line of the log is one object.");
   static final Setting<String> LOGBACK_CONFIGURATION_FILE =
       ALL.external("logback.configurationFile", optional("path"))
-          .help("This file replaces the configuration of Logback.");
+          .help("A file that replaces the configuration of Logback.");
   static final Setting<String> CONCLAVE_DEBUG =
       ALL.external("conclave.debug", text("false", "`true`, `false`"))
           .note(OWN)
@@ -834,14 +835,14 @@ public final class Settings {
           "client.keyStore",
           "the key store",
           "not in 3.9",
-          "This store has the key for the connections that the server opens.");
+          "The store with the key for the connections that the server opens.");
   static final StoreSettings SERVER_TRUST_STORE =
       StoreSettings.declare(
           ALL,
           "server.trustStore",
           "the trust store",
           "not in 3.9",
-          "This store has the CAs for the connections that the server accepts.");
+          "The store with the CAs for the connections that the server accepts.");
   static final Setting<String> SSL_PROTOCOL =
       ALL.property("ssl.protocol", optional("`TLSv1.2`, `TLSv1.3`").noDefault("1.2 and 1.3"))
           .twin()
@@ -858,11 +859,11 @@ public final class Settings {
       ALL.property("ssl.sslProvider", constant(SslProvider.AUTO, "use auto, JDK or OPENSSL"))
           .twin()
           .note("ZooKeeper's default is `JDK`.")
-          .help("This [library](../operate/tls.md#boringssl-or-the-jdk) computes TLS.");
+          .help("The [library](../operate/tls.md#boringssl-or-the-jdk) that computes TLS.");
   public static final Setting<ClientAuth> SSL_CLIENT_AUTH =
       ALL.property("ssl.clientAuth", constant(ClientAuth.NEED, "use none, want or need"))
           .twin()
-          .help("This decides whether a client must have a certificate.");
+          .help("Whether a client must have a certificate.");
   public static final Setting<List<String>> SSL_ALLOWED_NAMES =
       ALL.own(
               "ssl.allowedNames",
@@ -892,7 +893,7 @@ public final class Settings {
           .help("Where TLS is optional, the server waits this long for the first bytes.");
   static final Setting<String> SSL_AUTH_PROVIDER =
       ALL.property("ssl.authProvider", text("x509", "scheme"))
-          .help("This scheme checks client certificates. It is not for `ssl.quorum.`.");
+          .help("The scheme that checks client certificates. It is not for `ssl.quorum.`.");
   public static final Setting<Boolean> CLIENT_CERT_RELOAD =
       ALL.lenient("client.certReload", flag(false))
           .help(
@@ -902,7 +903,7 @@ public final class Settings {
           .help("The ports between servers load their stores again when these change.");
   public static final Setting<Boolean> SSL_QUORUM =
       ALL.inFile("sslQuorum", flag(false))
-          .help("This enables [TLS between servers](../operate/tls.md#tls-between-servers).");
+          .help("The servers use [TLS with each other](../operate/tls.md#tls-between-servers).");
   public static final Setting<Boolean> PORT_UNIFICATION =
       ALL.inFile("portUnification", flag(false))
           .help(
@@ -914,7 +915,7 @@ public final class Settings {
   static final Setting<Integer> NETTY_SERVER_OUTSTANDING_HANDSHAKE_LIMIT =
       ALL.property("netty.server.outstandingHandshake.limit", integer(-1, -1, "handshakes"))
           .misnamed("outstandingHandshake.limit")
-          .help("This limits the TLS handshakes at a time. -1 means no limit.");
+          .help("The most TLS handshakes at a time. -1 means no limit.");
   static final Setting<Boolean> NETTY_SERVER_EARLY_DROP_SECURE_CONNECTION_HANDSHAKES =
       ALL.lenient("netty.server.earlyDropSecureConnectionHandshakes", flag(false))
           .help("The server makes no handshakes while it has no quorum.");

@@ -39,12 +39,12 @@ record StoreSettings(
         tls.property(prefix + "passwordPath", path)
             .twin()
             .note(note)
-            .help("This file has the store's password, and takes precedence."),
+            .help("A file with the store's password. It takes precedence."),
         tls.property(prefix + "type", TYPE).twin().note(note).help("The store has this format."),
         store.endsWith("keyStore")
             ? tls.own(prefix + "certificate", path)
                 .twin()
-                .help("This separate file has the certificates of the store's PEM key.")
+                .help("A separate file with the certificates of the store's PEM key.")
             : null);
   }
 }
