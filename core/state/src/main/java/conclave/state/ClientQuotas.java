@@ -17,14 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param tenantsByPrefix the same by a prefix of keys
  */
 public record ClientQuotas(
-    Map<String, ClientQuota> byName,
-    Map<String, String> tenants,
+    NavigableMap<String, ClientQuota> byName,
+    NavigableMap<String, String> tenants,
     NavigableMap<byte[], String> tenantsByPrefix) {
   public static final ClientQuotas NONE = of(Map.of());
 
   /** Returns quotas without tenants. */
   public static ClientQuotas of(Map<String, ClientQuota> byName) {
-    return new ClientQuotas(byName, Map.of(), new TreeMap<>(Arrays::compareUnsigned));
+    return new ClientQuotas(
+        new TreeMap<>(byName), new TreeMap<>(), new TreeMap<>(Arrays::compareUnsigned));
   }
 
   /** Returns the tenant that has a key, or null. */

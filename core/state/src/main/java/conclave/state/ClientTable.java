@@ -1,7 +1,6 @@
 package conclave.state;
 
 import java.util.Arrays;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 
@@ -9,8 +8,8 @@ import java.util.function.Consumer;
 final class ClientTable {
   private volatile ClientQuotas current =
       new ClientQuotas(
-          new ConcurrentHashMap<>(),
-          new ConcurrentHashMap<>(),
+          new ConcurrentSkipListMap<>(),
+          new ConcurrentSkipListMap<>(),
           new ConcurrentSkipListMap<>(Arrays::compareUnsigned));
 
   /** Any thread. */

@@ -213,12 +213,16 @@ final class Preparer {
             ? Growth.EPHEMERAL
             : request.op() == OpCode.CREATE_CONTAINER ? Growth.CONTAINER : Growth.ORDINARY;
     boolean hasOwner = growth != Growth.ORDINARY || mode.isTtl();
+    if (hasMalformedLimits(path, request.data(), caller)) {
+      return refuse(ErrorCode.BAD_ARGUMENTS);
+    }
     long moreBytes =
         Znode.bytes(Content.lengthOfNew(path, length(request.data()), hasOwner), hasOwner)
             + (parent.creates == 0 ? Branch.BYTES : 0)
-            + tree.acls.moreBytesFor(acl);
-    if (hasMalformedLimits(path, request.data(), caller)
-        || memory.refuses(path, moreBytes, growth, caller)) {
+            + tree.acls.moreBytesFor(acl)
+            + Quotas.indexBytesOf(path)
+            + tenants.moreIndexBytesFor(path, request.data());
+    if (memory.refuses(path, moreBytes, growth, caller)) {
       return refuse(ErrorCode.BAD_ARGUMENTS);
     }
     Txn txn = create(request, mode, path, acl, parent, caller, zxid, timeMs);
@@ -421,8 +425,11 @@ final class Preparer {
     if (exceedsQuota(path, moreBytes, 0)) {
       return refuse(ErrorCode.QUOTA_EXCEEDED);
     }
-    if (hasMalformedLimits(path, request.data(), caller)
-        || memory.refuses(path, moreBytes, Growth.ORDINARY, caller)) {
+    if (hasMalformedLimits(path, request.data(), caller)) {
+      return refuse(ErrorCode.BAD_ARGUMENTS);
+    }
+    moreBytes += tenants.moreIndexBytesFor(path, request.data());
+    if (memory.refuses(path, moreBytes, Growth.ORDINARY, caller)) {
       return refuse(ErrorCode.BAD_ARGUMENTS);
     }
     if (!matches(request.version(), node.version)) {

@@ -29,7 +29,7 @@ final class Quotas {
   /** The limits of a path. */
   private record Quota(String prefix, QuotaText limits) {
     /** Its path is here, in {@link #limited}, and possibly in the clients' table. */
-    long bytes() {
+    static long bytesOf(String prefix) {
       return 1_000 + 4L * prefix.length();
     }
   }
@@ -48,6 +48,12 @@ final class Quotas {
     this.clients = clients;
     this.enforcesAll = enforcesAll;
     this.notices = notices;
+  }
+
+  /** Returns by how much the tables grow if this znode is created. */
+  static long indexBytesOf(String path) {
+    String prefix = prefixOf(path, LIMITS);
+    return prefix == null ? 0 : Quota.bytesOf(prefix);
   }
 
   // --- current usage
@@ -80,13 +86,12 @@ final class Quotas {
     Znode node = tree.find(path);
     QuotaText limits = QuotaText.parse(node == null ? null : Content.data(node.content));
     Quota before = limited.get(prefix);
-    tree.countIndex(before == null ? 0 : -before.bytes());
+    tree.countIndex(before == null ? 0 : -Quota.bytesOf(prefix));
     if (node == null) {
       limited.remove(prefix);
     } else {
-      Quota now = new Quota(prefix, limits.onlyLimits());
-      limited.put(prefix, now);
-      tree.countIndex(now.bytes());
+      limited.put(prefix, new Quota(prefix, limits.onlyLimits()));
+      tree.countIndex(Quota.bytesOf(prefix));
     }
     String name = clientOf(prefix);
     ClientQuota quota = ClientQuota.of(limit -> limits.get(limit.key()));

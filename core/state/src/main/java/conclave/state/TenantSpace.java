@@ -173,4 +173,8 @@ final class TenantSpace {
     }
     writesToRecount = tenants.all().size();
   }
+
+  long moreIndexBytesFor(String path, byte @Nullable [] data) {
+    return tenants.moreBytesFor(path, data);
+  }
 }

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class TenantTable {
   record Tenant(TenantSpec spec, List<byte[]> prefixes) {
+    Tenant(TenantSpec spec) {
+      this(spec, spec.prefixes().stream().map(KeyEscapes::parse).toList());
+    }
+
     Use useOfKeys(Keyspace keys) {
       Use sum = Use.NONE;
       for (byte[] prefix : prefixes) {
@@ -78,7 +82,7 @@ final class TenantTable {
     TenantSpec spec = node == null ? null : TenantSpec.parse(name, Content.data(node.content));
     Tenant before = byName.remove(name);
     if (spec != null && spec.problem().isEmpty()) {
-      add(new Tenant(spec, spec.prefixes().stream().map(KeyEscapes::parse).toList()));
+      add(new Tenant(spec));
     }
     // After the addition, so that other threads never miss what stays.
     if (before != null) {
@@ -102,7 +106,7 @@ final class TenantTable {
   /** Removes what a tenant had, and has no more. */
   private void removeRest(Tenant before) {
     String name = before.spec.name();
-    Tenant now = byName.getOrDefault(name, new Tenant(TenantSpec.empty(name), List.of()));
+    Tenant now = byName.getOrDefault(name, new Tenant(TenantSpec.empty(name)));
     Set<String> keptClients = now.clients().collect(Collectors.toSet());
     Set<byte[]> keptPrefixes = new TreeSet<>(Arrays::compareUnsigned);
     keptPrefixes.addAll(now.prefixes);
@@ -118,6 +122,17 @@ final class TenantTable {
         table.byName().remove(name);
       }
     });
+  }
+
+  /** Returns by how much the tables grow if a znode gets this data, which must be well-formed. */
+  long moreBytesFor(String path, byte @Nullable [] data) {
+    String name = TenantSpec.nameAt(path);
+    if (name == null) {
+      return 0;
+    }
+    Tenant before = byName.get(name);
+    long bytes = new Tenant(TenantSpec.parse(name, data)).bytes();
+    return Math.max(0, bytes - (before == null ? 0 : before.bytes()));
   }
 
   Collection<Tenant> all() {

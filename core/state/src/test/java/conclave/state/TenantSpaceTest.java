@@ -298,4 +298,14 @@ class TenantSpaceTest {
     assertThat(shared.hasAlarm()).isFalse();
     assertThat(shared.growKeys("a/", 2)).isTrue();
   }
+
+  @Test
+  void aDefinitionCountsWithItsIndexBeforeItIsApplied() {
+    SharedState own = new SharedState();
+    String[] logins =
+        IntStream.range(0, 5_000).mapToObj(i -> "login=sasl:" + i).toArray(String[]::new);
+    assertThat(own.define("large", logins)).isEqualTo(BAD_ARGUMENTS);
+    assertThat(own.define("large", logins[0])).isEqualTo(OK);
+    assertThat(own.define("large", logins)).isEqualTo(BAD_ARGUMENTS);
+  }
 }

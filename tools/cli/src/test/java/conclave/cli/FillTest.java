@@ -83,10 +83,10 @@ class FillTest {
       server = started;
       try {
         fill(kind);
+        assertSurvivesAndRestarts();
       } catch (IOException e) {
         throw new AssertionError("-Dconclave.sweep.seed=" + SEED + "\n" + server.tail(5), e);
       }
-      assertSurvivesAndRestarts();
     }
   }
 

@@ -2,20 +2,17 @@ package conclave.replica.admission;
 
 import conclave.protocol.Acl;
 import conclave.protocol.Id;
-import conclave.protocol.PathMap;
 import conclave.protocol.Paths;
 import conclave.protocol.tenant.TenantSpec;
 import conclave.state.AclRules;
 import conclave.state.AuthSchemes;
 import conclave.state.ClientQuota;
 import conclave.state.ClientQuotas;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.NavigableSet;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -38,26 +35,21 @@ public final class TenantRules {
   private final ClientQuotas quotas;
   private final AuthSchemes schemes;
 
-  /** Single addresses come before networks, and small networks before large ones. */
-  private final List<Id> addresses = new ArrayList<>();
-
-  private final PathMap<String> paths = new PathMap<>();
-  private final NavigableSet<String> sortedPaths = new TreeSet<>();
-
   TenantRules(ClientQuotas quotas, AuthSchemes schemes) {
     this.quotas = quotas;
     this.schemes = schemes;
-    Stream.concat(quotas.byName().keySet().stream(), quotas.tenants().keySet().stream())
-        .forEach(name -> {
-          if (name.startsWith("/")) {
-            paths.put(name, name);
-            sortedPaths.add(name);
-          } else if (name.startsWith(IP + ":")) {
-            addresses.add(new Id(IP, name.substring(IP.length() + 1)));
-          }
-        });
-    addresses.sort(
-        Comparator.comparingInt(TenantRules::prefixBits).reversed().thenComparing(Id::id));
+  }
+
+  /** Each event loop has its own rules, so they search the shared tables, and keep no copy. */
+  private Stream<String> namesWith(String prefix) {
+    return Stream.concat(namesWith(prefix, quotas.byName()), namesWith(prefix, quotas.tenants()));
+  }
+
+  private static Stream<String> namesWith(String prefix, NavigableMap<String, ?> table) {
+    return Stream.iterate(
+        table.ceilingKey(prefix),
+        name -> name != null && name.startsWith(prefix),
+        table::higherKey);
   }
 
   private static int prefixBits(Id id) {
@@ -79,16 +71,18 @@ public final class TenantRules {
    * read the configuration.
    */
   public @Nullable String placeOf(String path) {
-    if (sortedPaths.isEmpty()) {
+    if (namesWith("/").findAny().isEmpty()) {
       return "";
     }
-    List<String> above = paths.atAndAbove(path);
-    if (!above.isEmpty()) {
-      return above.getFirst();
+    for (int end = path.length(); end >= 0; end = path.lastIndexOf('/', end - 1)) {
+      String top = end == 0 ? Paths.ROOT : path.substring(0, end);
+      if (top.startsWith("/")
+          && (quotas.byName().containsKey(top) || quotas.tenants().containsKey(top))) {
+        return top;
+      }
     }
     String below = path.endsWith("/") ? path : path + "/";
-    String next = sortedPaths.ceiling(below);
-    return below.startsWith(Paths.ZOOKEEPER + "/") || next != null && next.startsWith(below)
+    return below.startsWith(Paths.ZOOKEEPER + "/") || namesWith(below).findAny().isPresent()
         ? null
         : "";
   }
@@ -130,9 +124,12 @@ public final class TenantRules {
         .orElse(user.isEmpty() ? address : login);
   }
 
+  /** Single addresses come before networks, and small networks before large ones. */
   private Stream<String> networksOf(List<Id> ids) {
-    return addresses.stream()
+    return namesWith(IP + ":")
+        .map(name -> new Id(IP, name.substring(IP.length() + 1)))
         .filter(id -> AclRules.permits(List.of(new Acl(Acl.READ, id)), Acl.READ, ids, schemes))
+        .sorted(Comparator.comparingInt(TenantRules::prefixBits).reversed().thenComparing(Id::id))
         .map(id -> IP + ":" + id.id());
   }
 

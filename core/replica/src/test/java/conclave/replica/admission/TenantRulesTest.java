@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class TenantRulesTest {
@@ -59,7 +60,7 @@ class TenantRulesTest {
   private static TenantRules withTenants(Map<String, String> tenants, String... quotas) {
     ClientQuotas plain = of(quotas).quotas();
     return new TenantRules(
-        new ClientQuotas(plain.byName(), tenants, plain.tenantsByPrefix()), SCHEMES);
+        new ClientQuotas(plain.byName(), new TreeMap<>(tenants), plain.tenantsByPrefix()), SCHEMES);
   }
 
   @Test
