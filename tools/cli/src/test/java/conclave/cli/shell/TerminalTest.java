@@ -256,7 +256,8 @@ class TerminalTest {
     Tmux once = open("", get + " < /dev/null; " + java(get) + " > " + file);
     once.await("ended with 0");
     assertThat(once.screen()).contains("'digest,'" + shown, "\n" + shown);
-    assertThat(Files.readString(file)).contains("'digest,'" + hostile, "\n" + hostile);
+    // A line end in an id would forge entries, so ACLs are escaped in files, too.
+    assertThat(Files.readString(file)).contains("'digest,'" + shown, "\n" + hostile);
     try (ConclaveClient client = ConclaveClient.connect(SERVER.connectString()).join()) {
       client.delete("/hostile", ConclaveClient.ANY_VERSION).join().orThrow();
     }
