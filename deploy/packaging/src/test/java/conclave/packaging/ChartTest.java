@@ -392,7 +392,8 @@ class ChartTest {
     assertThat(config.ports().client()).isNull();
     assertThat(chart.yaml()).containsOnlyOnce("conclave-authority");
     Map<String, String> mounted = chart.secret("conclave-certificates");
-    assertThat(mounted.get("members-ca.pem") + mounted.get("clients-ca.pem")).doesNotContain("KEY");
+    assertThat(mounted.get("members-ca.pem") + mounted.get("clients-ca.pem"))
+        .doesNotContain("PRIVATE KEY");
     assertThat(mounted.get("members-ca.pem")).isNotEqualTo(mounted.get("clients-ca.pem"));
     assertThat(template(SECURE))
         .isEqualTo(at(chart.object("StatefulSet", "conclave"), "spec.template"));
