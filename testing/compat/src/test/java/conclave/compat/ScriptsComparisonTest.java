@@ -232,8 +232,10 @@ final class ScriptsComparisonTest {
   private static List<String> outcome(Command command) {
     Command.Result result = command.runMerged();
     List<String> seen = new ArrayList<>();
+    // zkCli prints events on another thread, even between the brackets of a list.
     result
         .out()
+        .replaceAll("\n(WATCHER::|WatchedEvent .*)\n", "")
         .lines()
         .flatMap(line -> SEARCHED.matcher(line).results())
         .forEach(match -> seen.add(match.group()));
