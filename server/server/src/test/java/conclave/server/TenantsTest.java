@@ -10,6 +10,7 @@ import conclave.protocol.Acl;
 import conclave.protocol.CreateMode;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.OpCode;
+import conclave.protocol.Request;
 import io.netty.channel.epoll.Epoll;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What operators see of each client address. */
 @Tag("full")
 class TenantsTest {
+  private static final String HAS_WAITED = "\"quota_ms\" : [1-9]";
   private static final String GREEDY = "127.0.0.2";
   private static final int BYTES = 100_000;
 
@@ -167,6 +169,37 @@ class TenantsTest {
         assertThat(set(greedy, 0)).isZero();
       }
       assertThat(System.nanoTime() - beganNanos).isGreaterThan(1_500_000_000L);
+    }
+  }
+
+  @Test
+  void aLimitedClientRemovesItsLimitWithoutWaiting() throws Exception {
+    String limits = "/zookeeper/quota/zookeeper/clients/ip:" + GREEDY + "/zookeeper_limits";
+    try (RawClient calm = RawClient.connect(server.clientPort());
+        RawClient greedy = greedy();
+        RawClient operator = greedy()) {
+      limit(calm, "ip:" + GREEDY, "bytesPerSecond=1");
+      awaitInTenants("\"ip:127.0.0.2\"");
+      assertThat(set(greedy, 0)).isZero();
+
+      assertThat(delete(operator, limits)).isZero();
+
+      assertThat(get(server.adminPort(), "/commands/tenants")).doesNotContainPattern(HAS_WAITED);
+    }
+  }
+
+  @Test
+  void requestsForLimitsAreNoWayAroundTheRate() throws Exception {
+    try (RawClient calm = RawClient.connect(server.clientPort());
+        RawClient greedy = greedy()) {
+      limit(calm, "ip:" + GREEDY, "operationsPerSecond=200");
+      awaitInTenants("\"ip:127.0.0.2\"");
+
+      for (int i = 0; i < 400; i++) {
+        greedy.ok(new Request.GetAcl("/"));
+      }
+
+      assertThat(get(server.adminPort(), "/commands/tenants")).containsPattern(HAS_WAITED);
     }
   }
 

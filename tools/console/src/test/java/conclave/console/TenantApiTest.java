@@ -10,6 +10,7 @@ import conclave.harness.Await;
 import java.net.InetSocketAddress;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TenantApiTest {
@@ -116,6 +117,23 @@ class TenantApiTest {
       admin.put("acls/zookeeper/tenants", json(ONLY_CALLER)).ok();
       assertThat(secured.api.get("tenants").refused("forbidden").text("detail")).contains("Log in");
       admin.post("tenants/app", json("{'watches':9}")).ok();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aTenantThatSlowsTheConsoleCanLoseItsLimit() throws Exception {
+    try (Fixture own = new Fixture()) {
+      own.api.create("/zookeeper/tenants/local", "login=ip:127.0.0.0/8");
+      assertThat(own.api.get("console-match?login=ip:127.0.0.0/8").text()).contains("true");
+      assertThat(own.api.get("console-match?login=ip:10.0.0.0/8&login=x").text()).contains("false");
+      own.api.post("tenants/local", json("{'bytesPerSecond':1}")).ok();
+
+      assertThat(limit(own.api.get("tenants/local").json(), "bytesPerSecond").number("limit"))
+          .isOne();
+      own.api.post("tenants/local", json("{'bytesPerSecond':null}")).ok();
+
+      assertThat(own.api.data("/zookeeper/tenants/local")).doesNotContain("bytesPerSecond");
     }
   }
 }

@@ -12,6 +12,7 @@ import conclave.harness.FrameRelay;
 import conclave.protocol.CreateMode;
 import conclave.protocol.OpCode;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -153,6 +154,43 @@ class UnknownPageTest extends PageFixture {
         .confirm("Save");
     assertThat(api.data("/zookeeper/quota/zookeeper/clients/ip:10.0.0.7/zookeeper_limits"))
         .isEqualTo("operationsPerSecond=1000");
+  }
+
+  @Test
+  void aLimitOfTheConsolesAddressHasAWarningAndCanBeRemoved() throws Exception {
+    List<ConclaveClient> noisy = new ArrayList<>();
+    try (Fixture own = new Fixture()) {
+      own.api.create("/jobs", "");
+      for (int i = 0; i < 20; i++) {
+        noisy.add(own.connect());
+        noisy.getLast().getData("/jobs").join();
+      }
+      browser
+          .open(own.api.url() + "#/traffic")
+          .click("Limit…")
+          .sees("The console is among these clients")
+          .inspect("limit-of-console")
+          .type("dialog input.mono", ALL, "ip:10.0.0.7")
+          .lacks("The console is among these clients")
+          .type("dialog input.mono", ALL, "ip:127.0.0.0/8")
+          .sees("The console is among these clients")
+          .type("dialog input.mono", ALL, "ip:127.0.0.1")
+          .type("[name=bytesPerSecond]", "1")
+          .confirm("Save");
+      // Each of these reads uses the quota of five seconds, and so does that of another visitor.
+      noisy.forEach(client -> client.getData("/jobs"));
+      CompletableFuture<?> visitor = CompletableFuture.runAsync(() -> own.api.get("znodes/jobs"));
+
+      browser.click("Limit…").type("[name=bytesPerSecond]", ALL, Keys.DELETE).confirm("Save");
+
+      own.api
+          .get("znodes/zookeeper/quota/zookeeper/clients/ip:127.0.0.1/zookeeper_limits")
+          .refused("no-node");
+      visitor.join();
+      open("overview");
+    } finally {
+      noisy.forEach(ConclaveClient::closeAsync);
+    }
   }
 
   @Test

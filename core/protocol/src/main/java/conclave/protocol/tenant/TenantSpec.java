@@ -33,6 +33,9 @@ public record TenantSpec(
   /** The parent of the tenants' znodes. */
   public static final String PARENT = "/zookeeper/tenants";
 
+  /** The first path of a tool's connection, which then counts for no tenant's path. */
+  public static final String NO_TENANT_PATH = "/conclave-no-tenant";
+
   /** Precedes the name of one of etcd's users in a login. */
   public static final String ETCD = "etcd:";
 

@@ -178,10 +178,8 @@ final class RequestQueue {
   }
 
   private boolean mustWaitForQuota(@Nullable Request request) {
-    // The end of a session makes room for others.
     boolean isOver =
-        !(request instanceof Request.CloseSession)
-            && session.tenant().exceedsQuota(loop.nowNanos());
+        session.tenant().exceedsQuota(loop.nowNanos()) && !session.tenancy().exempt(request);
     return waitIf(isOver, WaitReason.QUOTA);
   }
 

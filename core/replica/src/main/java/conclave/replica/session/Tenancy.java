@@ -3,6 +3,7 @@ package conclave.replica.session;
 import conclave.protocol.Extensions;
 import conclave.protocol.Paths;
 import conclave.protocol.Request;
+import conclave.protocol.tenant.TenantSpec;
 import conclave.replica.Submission;
 import conclave.replica.admission.Tenant;
 import conclave.replica.admission.TenantRules;
@@ -19,6 +20,9 @@ final class Tenancy {
 
   /** Bounds the memory of a connection. */
   private static final int MAX_PATH_LENGTH = 512;
+
+  /** Enough to change a limit several times. */
+  private static final int MAX_EXEMPTIONS = 100;
 
   private final ClientSession session;
   private final SessionLoop loop;
@@ -43,6 +47,7 @@ final class Tenancy {
 
   private boolean hasSession;
   private boolean hasEnded;
+  private int exemptions;
 
   /** The session's ephemerals in the tree; with a quota for them, also those in flight. */
   private int ephemerals;
@@ -110,6 +115,33 @@ final class Tenancy {
   /** Whether the session is ending, because its tenant has too many. */
   boolean isRefused() {
     return isRefused;
+  }
+
+  /**
+   * Lets a request pass a tenant's exceeded rate, and returns whether it did. The end of a session
+   * makes room for other sessions, and an operator at a limited address must be able to remove the
+   * limit.
+   */
+  boolean exempt(@Nullable Request request) {
+    if (request != null && exemptions < MAX_EXEMPTIONS && servesChangeOfLimits(request)) {
+      exemptions++;
+      return true;
+    }
+    return request instanceof Request.CloseSession;
+  }
+
+  /** The console and the commands check permissions before they read or write the limits. */
+  private static boolean servesChangeOfLimits(Request request) {
+    return switch (request) {
+      case Request.WhoAmI _, Request.GetAcl _, Request.Sync _ -> true;
+      case Request.OfChildren of when of.path().equals(Paths.ROOT) -> true;
+      default ->
+          request.parts().stream()
+              .allMatch(part ->
+                  part instanceof Request.OfPath of
+                      && ((of.path() + "/").startsWith(Paths.ZOOKEEPER + "/")
+                          || of.path().equals(TenantSpec.NO_TENANT_PATH)));
+    };
   }
 
   /** Whether a request would create more ephemerals than the quota permits. */

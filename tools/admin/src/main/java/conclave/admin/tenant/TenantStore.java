@@ -33,7 +33,7 @@ public record TenantStore(TreeSession session) {
    * the first path of its connection, and a tenant's limits would slow the tool. Doesn't block.
    */
   public static void stayOutsideTenants(ConclaveClient client) {
-    var unused = client.exists("/conclave-no-tenant");
+    var unused = client.exists(TenantSpec.NO_TENANT_PATH);
   }
 
   /** Returns all tenants by name. */

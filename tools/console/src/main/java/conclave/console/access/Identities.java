@@ -34,6 +34,12 @@ public record Identities(List<Id> visitor, List<Id> console) {
             acl, permissions, visitor.stream().map(Acls::withoutHash).toList(), SCHEMES);
   }
 
+  /** Whether a limit for this id slows the console. The super user has no limits. */
+  public boolean limitsConsole(Id id) {
+    return !AclRules.isSuper(console)
+        && AclRules.permits(List.of(new Acl(Acl.READ, id)), Acl.READ, console, SCHEMES);
+  }
+
   boolean isAdministrator(List<Acl> rootAcl) {
     return Administrators.include(visitor, rootAcl, SCHEMES);
   }

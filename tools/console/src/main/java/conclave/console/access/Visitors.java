@@ -3,11 +3,14 @@ package conclave.console.access;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import conclave.admin.text.Quota;
 import conclave.console.web.Call;
 import conclave.console.web.Kind;
 import conclave.console.web.Limits;
 import conclave.console.web.Problem;
+import conclave.console.web.Router;
 import conclave.http.SocketShare;
+import conclave.protocol.Paths;
 import conclave.protocol.status.MemberState.Protected;
 import java.util.Map;
 import java.util.Set;
@@ -17,6 +20,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Finds the credentials, the session and the client for a request. Thread-safe. */
 public final class Visitors implements AutoCloseable {
@@ -92,9 +96,27 @@ public final class Visitors implements AutoCloseable {
 
   /** Returns the client for a request, which may be used until the request is answered. */
   public CompletableFuture<GuardedClient> connect(Call call) {
-    return hasSession(call)
-        ? completedFuture(session(call).client())
-        : borrow(call, credentials(call));
+    if (hasSession(call)) {
+      return completedFuture(session(call).client());
+    }
+    return isForLimits(call) ? connectOnce(call) : borrow(call, credentials(call));
+  }
+
+  private static boolean isForLimits(Call call) {
+    return call.exchange().request().path().startsWith(Router.PREFIX + "/tenants/")
+        || call.uncheckedPath().startsWith(Paths.QUOTA + "/")
+            && Quota.isLimits(Paths.name(call.uncheckedPath()));
+  }
+
+  /** In a shared session, the request would wait behind those that the limit delays. */
+  private CompletableFuture<GuardedClient> connectOnce(Call call) {
+    return connector
+        .connect(credentials(call).forZnodes(), UnaryOperator.identity())
+        .thenApply(client -> {
+          ownSessions.add(client.unguarded().sessionId());
+          call.onAnswered(client.unguarded()::closeAsync);
+          return client;
+        });
   }
 
   /** Like {@link #connect}, but blocks. */

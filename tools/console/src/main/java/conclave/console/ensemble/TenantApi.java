@@ -1,11 +1,13 @@
 package conclave.console.ensemble;
 
+import conclave.admin.keys.KeyException;
 import conclave.admin.subtree.TreeSession;
 import conclave.admin.tenant.LimitText;
 import conclave.admin.tenant.TenantListing;
 import conclave.admin.tenant.TenantStore;
 import conclave.admin.tenant.TenantStore.Stored;
 import conclave.admin.tenant.TenantUsage;
+import conclave.console.access.Identities;
 import conclave.console.access.Overseers;
 import conclave.console.web.Call;
 import conclave.console.web.Fields;
@@ -15,6 +17,7 @@ import conclave.console.web.Replies;
 import conclave.console.web.Router;
 import conclave.console.znodes.VisitorSession;
 import conclave.http.Page;
+import conclave.protocol.Id;
 import conclave.protocol.tenant.TenantLimit;
 import conclave.report.json.Inline;
 import java.util.Collection;
@@ -42,6 +45,18 @@ public final class TenantApi {
     router.scanning("listTenants", this::list);
     router.blocking("readTenant", this::read);
     router.blocking("setTenantLimits", this::setLimits);
+    router.blocking("matchConsole", this::matchConsole);
+  }
+
+  private record Match(boolean isConsole) {}
+
+  private Page matchConsole(Call call) {
+    Identities ids = overseers.visitors().client(call).identities().join();
+    return Replies.ok(
+        new Match(
+            call.exchange().request().parameters("login").stream()
+                .map(login -> login.split(":", 2))
+                .anyMatch(id -> id.length == 2 && ids.limitsConsole(new Id(id[0], id[1])))));
   }
 
   private record Listed(List<Tenant> tenants, List<String> gaps) {}
@@ -79,7 +94,8 @@ public final class TenantApi {
   private TenantMeter.Reading measure(Call call) {
     try {
       overseers.require(call);
-    } catch (Problem e) {
+    } catch (Problem | KeyException e) {
+      // A tenant's limit can delay the check at etcd's port, and must remain removable.
       return new TenantMeter.Reading(
           TenantMeter.Reading.NONE.usage(), List.of(String.valueOf(e.getMessage())));
     }

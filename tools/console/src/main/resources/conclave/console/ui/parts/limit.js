@@ -12,6 +12,7 @@ import {
 } from "../lib/limits.js";
 import { useLoad } from "../lib/load.js";
 import { Dialog, field, withValue } from "./dialog.js";
+import { OwnLimitWarning } from "./own-limit.js";
 import { notice, whenLoaded } from "./states.js";
 import { TenantDialog } from "./tenant.js";
 
@@ -80,6 +81,7 @@ function ClientQuotaDialog({ tenant, close }) {
       own clients.
     </p>
     ${field("Clients", html`<input class="mono" value=${name} onInput=${withValue(setName)} />`, "All of them share the client quota: ip:ADDRESS, sasl:NAME, x509:NAME, digest:USER:HASH, etcd:NAME, or a path that they use first.")}
+    <${OwnLimitWarning} logins=${[name]} />
     ${isQuotaName(name) ? whenLoaded(loaded, inputs) : notice("warning", "No client has such a name", "Use one of the forms above.")}<//
   >`;
 }

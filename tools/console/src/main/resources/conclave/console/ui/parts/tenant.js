@@ -3,6 +3,7 @@ import { html } from "../lib/html.js";
 import { TENANT_LIMITS } from "../lib/limits.js";
 import { useLoad } from "../lib/load.js";
 import { Dialog, field } from "./dialog.js";
+import { OwnLimitWarning } from "./own-limit.js";
 import { whenLoaded } from "./states.js";
 
 /** Changes the limits of a defined tenant. @param {{tenant: string, close: () => void}} props */
@@ -33,6 +34,7 @@ export function TenantDialog({ tenant, close }) {
       Write sizes like 200MiB, and empty a field to remove its limit. A limit below the present use
       stops the growth. The next "conclave tenant apply" sets the file's limits again.
     </p>
+    <${OwnLimitWarning} logins=${loaded.data?.logins ?? []} />
     ${whenLoaded(loaded, () => html`<div class="halves">${inputs}</div>`)}<//
   >`;
 }
