@@ -95,6 +95,11 @@ final class EtcdHosts implements AutoCloseable {
     return attempt(program, words).orFail();
   }
 
+  /** Runs a command, and returns its output with any exit code. */
+  String output(String program, String words) {
+    return attempt(program, words).out();
+  }
+
   /** Runs a command that must fail, and returns its output. */
   String fail(String program, String words) {
     Command.Result result = attempt(program, words);

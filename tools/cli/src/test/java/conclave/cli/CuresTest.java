@@ -32,6 +32,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CuresTest {
   private static final int[] IDS = {1, 2, 3};
   private static final String HASH = "lK75jTNcA+U9vtVEw5vB51mj/w4=";
+  private static final String SUPER = "DigestAuthenticationProvider.superDigest=super:HASH";
+
+  /** Members and clients use only TLS, with certificates of the same CA. */
+  private static final String ONE_CA =
+      "SUPER sslQuorum=true secureClientPort=2281"
+          + " ssl.quorum.keyStore.location=MEMBER.pem ssl.quorum.trustStore.location=MEMBERS-CA.pem"
+          + " ssl.keyStore.location=MEMBER.pem ssl.trustStore.location=MEMBERS-CA.pem";
 
   @RegisterExtension final Captured captured = new Captured();
   @TempDir Path dir;
@@ -41,12 +48,14 @@ class CuresTest {
   private final Map<String, String> settings = new LinkedHashMap<>();
 
   private final Map<String, Integer> ports = new LinkedHashMap<>();
+  private String certificate = "app.pem";
   private boolean usesTls;
   private boolean hasEtcdRoot;
 
   @BeforeEach
   void issueCertificates() throws Exception {
     Issuer ofMembers = Issuer.root("CN=members", FAR_FUTURE);
+    ofMembers.issue(dir.resolve("app-of-one-ca.pem"), "CN=app", FAR_FUTURE, "dns:app.example.com");
     ofMembers.writeTrustStore(dir.resolve("MEMBERS-CA.pem"));
     ofMembers.issue(dir.resolve("MEMBER.pem"), "CN=member", FAR_FUTURE, "ip:127.0.0.1");
     Issuer ofClients = Issuer.root("CN=clients", FAR_FUTURE);
@@ -73,12 +82,21 @@ class CuresTest {
           may change /shop |
           skipACL turns | skipACL=yes
           show paths | 4lw.commands.whitelist=*
+          any made-up password | enforce.auth.enabled=true enforce.auth.schemes=digest SUPER secureClientPort=2281 ssl.keyStore.location=MEMBER.pem ssl.trustStore.location=CLIENTS-CA.pem
+          can resume it | ONE_CA protect.root=true
+          share a CA | ONE_CA
+          every certificate of the shared CA | ONE_CA ssl.quorum.allowedNames=cn:member
+          also listed as a member | ONE_CA ssl.quorum.allowedNames=cn:member ssl.allowedNames=cn:app,cn:member
+          lacks the super user | ONE_CA ssl.allowedNames=cn:app X509AuthenticationProvider.superUser=CN=admin
+          no certificate can be | ONE_CA X509AuthenticationProvider.identity=cn X509AuthenticationProvider.superUser=CN=admin,O=shop
+          one kind of name | ONE_CA ssl.allowedNames=dns:app.example.com
+          is no setting | audit.enabel=false
           """)
   void theCureEndsItsFindingAndLocksNobodyOut(String finding, String before) throws Exception {
     members = new ConfiguredMembers(dir);
     set("clientPort=PORT console.port=PORT admin.enableServer=true admin.serverPort=PORT");
     set("clientPortAddress=127.0.0.1 admin.serverAddress=127.0.0.1 etcdClientPort=PORT");
-    Optional.ofNullable(before).ifPresent(this::set);
+    Optional.ofNullable(before).ifPresent(this::begin);
     for (int id : IDS) {
       configure(id);
     }
@@ -95,13 +113,37 @@ class CuresTest {
     assertThat(run("get /shop")).isEmpty();
   }
 
+  private void begin(String situation) {
+    if (situation.contains("ONE_CA")) {
+      settings.keySet().removeAll(List.of("clientPort", "clientPortAddress"));
+      certificate = "app-of-one-ca.pem";
+      usesTls = true;
+    }
+    set(situation.replace("ONE_CA", ONE_CA).replace("SUPER", SUPER));
+  }
+
   private void follow(String step) throws Exception {
     switch (step) {
+      case "name the members in ssl.quorum.allowedNames, or give them a CA of their own" ->
+          follow("set ssl.quorum.allowedNames=cn:member");
+      case "name the clients and the super user in ssl.allowedNames",
+          "remove it from ssl.allowedNames if it is a member or a backup, and otherwise from ssl.quorum.allowedNames",
+          "write each entry of ssl.allowedNames as cn:NAME" ->
+          follow("set ssl.allowedNames=cn:app");
+      case "add cn:admin to ssl.allowedNames" -> follow("set ssl.allowedNames=cn:app,cn:admin");
+      case "write X509AuthenticationProvider.superUser as CN=NAME, without other attributes" ->
+          follow("set X509AuthenticationProvider.superUser=CN=admin");
+      case "give each client a certificate or a SASL login" -> usesTls = true;
+      case "replace digest by x509 or sasl in enforce.auth.schemes" ->
+          follow("set enforce.auth.schemes=x509");
+      case "write audit.enable" -> {
+        settings.remove("audit.enabel");
+        follow("set audit.enable=false");
+      }
       case "give each client a certificate and the secureClientPort",
           "give each client a certificate" ->
           usesTls = true;
-      case "make sure that you can log in as a super user" ->
-          follow("set DigestAuthenticationProvider.superDigest=super:HASH");
+      case "make sure that you can log in as a super user" -> follow("set " + SUPER);
       case "run \"setAcl -R PATH SCHEME:ID:cdrw\" as the super user" ->
           run("shell setAcl -R /shop digest:app:" + HASH + ":cdrw");
       case "run \"etcdctl user add root\"" ->
@@ -187,7 +229,7 @@ class CuresTest {
     }
     if (usesTls) {
       words.add(1, "--cacert=" + dir.resolve("MEMBERS-CA.pem"));
-      words.add(1, "--cert=" + dir.resolve("app.pem"));
+      words.add(1, "--cert=" + dir.resolve(certificate));
     }
     captured.reset();
     int exitCode = Main.execute(words.toArray(String[]::new));
@@ -214,11 +256,14 @@ class CuresTest {
     return cure;
   }
 
-  private static Optional<String> cureIn(String json, String finding) {
+  private Optional<String> cureIn(String json, String finding) {
     var findings =
         ((List<?>) Json.parseObject(json).get("findings"))
             .stream().map(each -> (Map<?, ?>) each).toList();
-    assertThat(findings.stream().filter(each -> each.get("level").equals("unknown"))).isEmpty();
+    // Members on one host have different secure ports, which no server.N names.
+    assertThat(findings)
+        .filteredOn(each -> each.get("level").equals("unknown"))
+        .allMatch(each -> usesTls && each.get("cure").equals("start and list them"));
     return findings.stream()
         .filter(each -> (each.get("port") + ": " + each.get("text")).contains(finding))
         .map(each -> (String) each.get("cure"))

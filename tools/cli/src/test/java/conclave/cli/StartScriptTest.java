@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import conclave.harness.Await;
 import conclave.harness.ChildProcesses;
 import conclave.harness.Command;
+import conclave.harness.FreePorts;
 import conclave.harness.Jvm;
 import conclave.harness.OtherHost;
 import conclave.harness.Scripts;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -653,6 +655,42 @@ class StartScriptTest {
 
       assertThat(other.listensLocally(9010)).isTrue();
       assertThat(other.reaches(9010)).isEqualTo(isReached);
+    }
+  }
+
+  @Test
+  void theCureOfAnOpenJmxPortClosesIt() throws Exception {
+    Map<String, String> environment = new HashMap<>(Map.of("JMXPORT", "" + FreePorts.next()));
+    assertThat(jmxFinding(environment))
+        .contains(
+            "write \"controlRole PASSWORD\" into a FILE that only the server's user can read; then add "
+                + JMX
+                + ".password.file=FILE to SERVER_JVMFLAGS; then export JMXAUTH=true");
+
+    Path file = Files.writeString(home.resolve("jmx.password"), "controlRole secret\n");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+    // With a login, the port would listen on all addresses.
+    environment.put(
+        "SERVER_JVMFLAGS", JMX + ".password.file=" + file + " " + JMX + ".host=127.0.0.1");
+    environment.put("JMXAUTH", "true");
+
+    assertThat(jmxFinding(environment)).containsPattern("JMXPORT \\S+ nothing: it needs a login");
+  }
+
+  /** Starts a server with the script's flags for JMX, and returns what it says about that port. */
+  private String jmxFinding(Map<String, String> environment) throws Exception {
+    String[] flags = jmx(call(environment, "server")).toArray(String[]::new);
+    int port = FreePorts.next();
+    Path config =
+        Files.writeString(
+            home.resolve("zoo.cfg"),
+            "clientPort=%d\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\ndataDir=%s"
+                .formatted(port, home.resolve("data")));
+    try (ChildProcesses processes = new ChildProcesses(home)) {
+      processes.start(Command.of(Jvm.conclave(flags)).with("server", config));
+      Command status = Command.of(Jvm.conclave()).with("status", "--security", "127.0.0.1:" + port);
+      Await.until("the server reports its ports", () -> status.run().out().contains("JMXPORT"));
+      return status.run().out().replaceAll("\\s+", " ");
     }
   }
 

@@ -76,7 +76,8 @@ final class CertificateExposure {
         add(
             WARNING,
             "the client " + name + " is also listed as a member, so it can read all data",
-            "remove it from one list; members and backups need no entry as clients");
+            "remove it from %s if it is a member or a backup, and otherwise from %s"
+                .formatted(CLIENTS_LIST, MEMBERS_LIST));
       }
     }
   }
@@ -109,7 +110,7 @@ final class CertificateExposure {
           "no certificate can be the super user with this X509AuthenticationProvider.identity",
           "write X509AuthenticationProvider.superUser as CN=NAME, without other attributes");
     } else if (!name.isEmpty() && !mayBeListed) {
-      add(WARNING, CLIENTS_LIST + " lacks the super user", "add " + entry + " to that list");
+      add(WARNING, CLIENTS_LIST + " lacks the super user", "add " + entry + " to " + CLIENTS_LIST);
     }
   }
 
@@ -120,10 +121,10 @@ final class CertificateExposure {
           WARNING,
           "clients are listed by one kind of name, but their rights depend on another",
           isStartedAsEtcd()
-              ? "use --client-cert-allowed-cn"
-              : "use the same kind in "
-                  + CLIENTS_LIST
-                  + " and X509AuthenticationProvider.identity");
+              ? "name the clients only in --client-cert-allowed-cn"
+              // Another identity would take the clients out of their ACLs.
+              : "write each entry of %s as %s"
+                  .formatted(CLIENTS_LIST, new AllowedName(identityKind(), "NAME")));
     }
   }
 

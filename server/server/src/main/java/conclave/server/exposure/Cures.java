@@ -68,6 +68,15 @@ record Cures(ServerConfig config) {
     return of(TLS_FOR_CLIENTS, steps);
   }
 
+  String provenLogins() {
+    List<String> steps = new ArrayList<>(List.of("give each client a certificate or a SASL login"));
+    if (config.ports().console().port() != null) {
+      steps.addAll(SEPARATE_CONSOLE);
+    }
+    steps.add("replace digest by x509 or sasl in enforce.auth.schemes");
+    return of("docs/operate/acls.md#authentication", steps);
+  }
+
   String clientCertificates() {
     List<String> settings = missingStores(config.clientTls(), "ssl.", "CLIENTS-CA.pem");
     settings.add("ssl.clientAuth=need");
@@ -96,7 +105,7 @@ record Cures(ServerConfig config) {
       return of(
           "docs/operate/start-as-etcd.md#switch-the-peer-urls-to-tls",
           "add --peer-cert-file, --peer-key-file, --peer-trusted-ca-file and --peer-client-cert-auth",
-          "change one peer URL at a time to https://");
+          "for one member at a time, run \"etcdctl member update ID --peer-urls=https://HOST:PORT\", and restart it with that URL");
     }
     ServerConfig.QuorumSecurity members = config.ensemble().security();
     ServerConfig.Tls tls = members.tls();

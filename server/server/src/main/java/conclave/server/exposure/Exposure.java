@@ -43,7 +43,10 @@ public final class Exposure {
     Exposure exposure = new Exposure(facts);
     exposure.findings.addAll(new PortExposure(facts).all());
     exposure.findings.addAll(new CertificateExposure(facts).all());
-    exposure.checkLogins();
+    // A member that is started as etcd usually has no port for znodes.
+    if (facts.bound().client() >= 0 || facts.bound().secureClient() >= 0) {
+      exposure.checkLogins();
+    }
     exposure.checkListings();
     exposure.checkCertificates();
     exposure.nameTlsProvider();
@@ -74,16 +77,7 @@ public final class Exposure {
       add(
           WARNING,
           "enforce.auth.schemes has digest, for which any made-up password passes",
-          Cures.of(
-              "docs/operate/acls.md#authentication",
-              "give each client a certificate or a SASL login",
-              "replace digest by x509 or sasl in that setting"));
-    }
-    if (config.security().x509AllowEmptyName()) {
-      add(
-          EXPOSED,
-          "all certificates with an empty name share an identity, and so their znodes",
-          "follow steps 2 to 4 of docs/operate/tls.md#certificates-with-an-empty-name");
+          cures.provenLogins());
     }
     if (config.features().skipAcl()) {
       add(
@@ -118,6 +112,12 @@ public final class Exposure {
   }
 
   private void checkCertificates() {
+    if (config.security().x509AllowEmptyName()) {
+      add(
+          EXPOSED,
+          "all certificates with an empty name share an identity, and so their znodes",
+          "follow steps 2 to 4 of docs/operate/tls.md#certificates-with-an-empty-name");
+    }
     Instant due = facts.dueCertificateExpiry().orElse(Instant.MAX);
     if (due.isAfter(facts.now().plus(MIN_CERTIFICATE_LIFE))) {
       facts
@@ -157,7 +157,9 @@ public final class Exposure {
         add(
             WARNING,
             subject + " is no setting, and has no effect",
-            meant.isEmpty() ? "correct or remove it" : "write " + meant);
+            Cures.of(
+                "docs/reference/configuration.md",
+                meant.isEmpty() ? "correct or remove it" : "write " + meant));
       }
     }
   }

@@ -263,6 +263,7 @@ final class PortExposure {
                   "runs code as the server's user",
                   Cures.of(
                       "docs/reference/other-metrics.md#jmx",
+                      "write \"controlRole PASSWORD\" into a FILE that only the server's user can read",
                       "add -Dcom.sun.management.jmxremote.password.file=FILE to SERVER_JVMFLAGS",
                       "export JMXAUTH=true"))
               : Access.closed("nothing: it needs a login"));

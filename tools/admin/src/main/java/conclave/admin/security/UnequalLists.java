@@ -11,7 +11,8 @@ import java.util.stream.Stream;
 
 /** Finds the members that admit certificates which the lists of other members keep out. */
 final class UnequalLists {
-  private static final String SAME_LIST = "give all members the same list, and restart them";
+  private static final String SAME_LIST =
+      "give all members the same list, and restart them one at a time. See docs/operate/tls.md#your-companys-ca";
 
   private UnequalLists() {}
 
