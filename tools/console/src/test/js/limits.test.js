@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import {
   isDefined,
+  isQuotaName,
   limitIn,
   limitsPath,
   quotaName,
@@ -20,6 +21,12 @@ test("a tenant names the znode of its quota", () => {
     "/zookeeper/clients/etcd:ann",
     "/svc/app",
   ]);
+});
+
+test("only a name that a client can have is that of a quota", () => {
+  const valid = ["default", "/svc/app", "ip:10.0.0.0/8", "ip:::1", "digest:a:b=", "x509:CN=a b"];
+  const others = ["worker-1", "worker:1", "ip:worker-1", "ip:10.0.0.7:5546", "digest:a", "/app/"];
+  assert.deepEqual([...valid, ...others].filter(isQuotaName), valid);
 });
 
 test("a defined tenant is neither an address nor a client quota", () => {

@@ -74,6 +74,7 @@ class ExcessTest extends CommandsAgainstAServer {
     "etcd --config-file FILE",
     "ls / --profile FILE",
     "ls / --auth-file FILE",
+    "ls / --jaas FILE",
     "ls / --cacert FILE"
   })
   void aLargeFileOfSettingsIsRefused(String line) throws IOException {

@@ -141,6 +141,7 @@ class LongListsTest {
     relay.beforeEach(requests::add);
     api.post("znodes/p" + "/d".repeat(15_000) + "?parents", "").refused("too-large");
     api.inSession().put("locks/p" + "/d".repeat(15_000), "").refused("too-large");
+    api.get("quotas/p" + "/d".repeat(15_000)).ok();
     String longNames = "znodes/p" + "/a-name-of-thirty-characters---".repeat(900);
     api.post(longNames + "?parents", "").refused("too-large");
     assertThat(api.post(longNames, "").refused("no-node").text("detail")).hasSizeLessThan(1_000);

@@ -14,14 +14,17 @@ import java.util.concurrent.TimeUnit;
 final class HandshakeThreads implements AutoCloseable {
   private static final int THREADS = 8;
 
-  private final WorkerPool computing = pool("tls-handshake");
-  private final WorkerPool waiting = pool("tls-lookup");
+  /** While a CA doesn't answer, the checks of closed connections would fill the heap. */
+  private static final int MOST_WAITING_CHECKS = 2_000;
+
+  private final WorkerPool computing = pool("tls-handshake", WorkerPool.UNBOUNDED);
+  private final WorkerPool waiting = pool("tls-lookup", MOST_WAITING_CHECKS);
 
   private final ScheduledExecutorService watcher =
       Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("tls-files", true));
 
-  private static WorkerPool pool(String name) {
-    return new WorkerPool(THREADS, WorkerPool.UNBOUNDED, new DefaultThreadFactory(name, true));
+  private static WorkerPool pool(String name, int mostWaiting) {
+    return new WorkerPool(THREADS, mostWaiting, new DefaultThreadFactory(name, true));
   }
 
   /** Checks the files of stores for changes every second, on one of these threads. */

@@ -2,7 +2,10 @@ package conclave.cli.common;
 
 import conclave.client.ClientOptions;
 import conclave.client.SaslOptions;
+import conclave.http.TextFiles;
 import conclave.protocol.FileText;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.URIParameter;
@@ -32,7 +35,7 @@ public final class ClientSasl {
         return read(file, settings.properties());
       }
       return ofJvm == null ? null : read(Configuration.getConfiguration(), settings.properties());
-    } catch (SecurityException | GeneralSecurityException e) {
+    } catch (SecurityException | GeneralSecurityException | IOException e) {
       Throwable reason =
           e instanceof GeneralSecurityException && e.getCause() != null ? e.getCause() : e;
       throw new CommandFailure(
@@ -44,7 +47,11 @@ public final class ClientSasl {
   }
 
   private static SaslOptions read(Path file, Properties properties)
-      throws CommandFailure, GeneralSecurityException {
+      throws CommandFailure, GeneralSecurityException, IOException {
+    if (Files.isRegularFile(file)) {
+      // The JDK reads a file of any size.
+      TextFiles.bytes(file);
+    }
     Configuration jaas =
         Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
     SaslOptions login = read(jaas, properties);

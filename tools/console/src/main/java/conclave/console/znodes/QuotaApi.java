@@ -64,7 +64,10 @@ public final class QuotaApi {
   }
 
   private static @Nullable String limitedAtOrAbove(GuardedClient client, String start) {
-    for (String path = start; !path.equals(Paths.ROOT); path = Paths.parent(path)) {
+    // A path may have thousands of levels, of which few have a znode for quotas.
+    String place = client.nearestExisting(Quota.place(start)).join();
+    String deepest = place.startsWith(Paths.QUOTA + "/") ? Quota.pathOf(place) : Paths.ROOT;
+    for (String path = deepest; !path.equals(Paths.ROOT); path = Paths.parent(path)) {
       if (client.exists(Quota.limitsOf(path)).join()) {
         return path;
       }

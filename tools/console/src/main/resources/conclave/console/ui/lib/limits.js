@@ -31,7 +31,10 @@ export function quotaName(tenant) {
 }
 
 /** Whether a client quota of this name can apply to a client. @param {string} name */
-export const isQuotaName = (name) => /^(default|[^:/]+:.+|\/[^/]+)$/.test(name);
+export const isQuotaName = (name) =>
+  /^(default|ip:([\d.]+|[\da-f]*:[\da-f:.]+(%\w+)?)(\/\d+)?|digest:.+:.+|(sasl|x509|etcd):.+|(\/[^/]+)+)$/.test(
+    name,
+  );
 
 /** @param {string} name of a quota for clients, or the path that they use first */
 export function limitsPath(name) {
