@@ -72,4 +72,14 @@ public record PortFinding(
         new PortFinding(
             level, fields[1], fields[2], fields[3], fields[4], fields[5].equals(SESSIONS)));
   }
+
+  /**
+   * Returns the cure for steps that close something to all but administrators. A server can't tell
+   * whether the operator knows the password of its super user, and the console needs one.
+   */
+  public static String cureWithSuperUser(String steps) {
+    return "unless you know the super user's password, set DigestAuthenticationProvider.superDigest=super:HASH; then "
+        + steps
+        + ". See docs/operate/acls.md#super-users";
+  }
 }

@@ -78,6 +78,7 @@ class CuresTest {
           admin.serverPort: reads settings |
           console.port: reads |
           only ACLs keep |
+          only ACLs keep | DigestAuthenticationProvider.superDigest=super:unknown
           also below closed ones |
           may change /shop |
           skipACL turns | skipACL=yes
@@ -143,7 +144,7 @@ class CuresTest {
       case "give each client a certificate and the secureClientPort",
           "give each client a certificate" ->
           usesTls = true;
-      case "make sure that you can log in as a super user" -> follow("set " + SUPER);
+      case "unless you know the super user's password, set " + SUPER -> follow("set " + SUPER);
       case "run \"setAcl -R PATH SCHEME:ID:cdrw\" as the super user" ->
           run("shell setAcl -R /shop digest:app:" + HASH + ":cdrw");
       case "run \"etcdctl user add root\"" ->
@@ -205,6 +206,10 @@ class CuresTest {
     members.configure(id, lines.toArray(String[]::new));
   }
 
+  private boolean knowsSuperUser() {
+    return settings.containsValue("super:" + HASH);
+  }
+
   private int port(String setting, int id) {
     return ports.computeIfAbsent(setting + id, _ -> FreePorts.next());
   }
@@ -224,7 +229,7 @@ class CuresTest {
             .map(id -> "127.0.0.1:" + port(setting, id))
             .collect(Collectors.joining(",", "--server=", "")));
     words.add(1, "--timeout=30s");
-    if (settings.containsKey("DigestAuthenticationProvider.superDigest")) {
+    if (knowsSuperUser()) {
       words.add(1, "--auth=digest:super:secret");
     }
     if (usesTls) {
@@ -243,7 +248,7 @@ class CuresTest {
     if (settings.containsKey("console.port")) {
       try (Console _ = ServerConsole.open(members.server(1))) {
         Http console = Http.at(port("console.port", 1));
-        if (settings.containsKey("DigestAuthenticationProvider.superDigest")) {
+        if (knowsSuperUser()) {
           console = console.login("super:secret");
         } else if (hasEtcdRoot) {
           console = console.login("root:secret");

@@ -31,16 +31,6 @@ record Cures(ServerConfig config) {
     return String.join("; then ", steps) + ". See " + page;
   }
 
-  /** For a step that closes something to all but administrators. The console needs a password. */
-  String afterSuperUser(String page, String step) {
-    return config.security().superDigest() != null || !config.security().saslSuperUsers().isEmpty()
-        ? of(page, step)
-        : of(
-            "docs/operate/acls.md#super-users",
-            "set DigestAuthenticationProvider.superDigest=super:HASH",
-            step);
-  }
-
   String wordsWithoutPaths() {
     return of(
         "docs/operate/monitoring.md#four-letter-words",

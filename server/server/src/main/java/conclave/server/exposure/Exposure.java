@@ -83,20 +83,19 @@ public final class Exposure {
       add(
           EXPOSED,
           "skipACL turns all access checks off",
-          cures.afterSuperUser("docs/operate/acls.md#acls", "remove skipACL"));
+          PortFinding.cureWithSuperUser("remove skipACL"));
     }
     if (!protection.root()) {
       add(
           WARNING,
           "only ACLs keep clients from changing the root and the quotas",
-          cures.afterSuperUser("docs/operate/acls.md#protect-the-root", "set protect.root=true"));
+          PortFinding.cureWithSuperUser("set protect.root=true"));
     }
     if (!protection.subtrees()) {
       add(
           WARNING,
           "every client reaches znodes with open ACLs, also below closed ones",
-          cures.afterSuperUser(
-              "docs/operate/acls.md#protect-subtrees", "set protect.subtrees=true"));
+          PortFinding.cureWithSuperUser("set protect.subtrees=true"));
     }
   }
 

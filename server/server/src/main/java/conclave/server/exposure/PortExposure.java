@@ -229,8 +229,7 @@ final class PortExposure {
     return new Access(
         WARNING,
         "reads settings, clients, and open paths and keys that are in use",
-        cures.afterSuperUser(
-            "docs/operate/acls.md#protect-the-adminserver", "set protect.commands=true"));
+        PortFinding.cureWithSuperUser("set protect.commands=true"));
   }
 
   /** A console that reaches any port by TLS has the server's certificate, and needs a login. */

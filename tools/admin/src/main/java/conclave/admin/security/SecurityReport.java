@@ -224,7 +224,8 @@ public record SecurityReport(List<SecurityFinding> findings) {
                 Collectors.toList()))
         .values()
         .forEach(same -> text.append(advice(same)));
-    if (findings.stream().anyMatch(each -> each.cure().matches("(.*; then )?(set|remove) .*"))) {
+    if (findings.stream()
+        .anyMatch(each -> each.cure().matches("(.*(; then|,) )?(set|remove) .*"))) {
       text.append(
           "Change settings on all members, and restart them one at a time after each step.\n");
     }

@@ -9,6 +9,7 @@ import conclave.protocol.Acl;
 import conclave.protocol.ErrorCode;
 import conclave.protocol.Id;
 import conclave.protocol.Paths;
+import conclave.report.PortFinding;
 import conclave.report.PortFinding.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +96,8 @@ record TopAcls(ConclaveClient client, boolean admitsAnonymous) {
         admitsAnonymous ? Level.EXPOSED : Level.WARNING,
         "",
         text,
-        "make sure that you can log in as a super user; then give each application a login; then run \"setAcl -R PATH SCHEME:ID:cdrw\" as the super user. See docs/operate/acls.md#super-users");
+        PortFinding.cureWithSuperUser(
+            "give each application a login; then run \"setAcl -R PATH SCHEME:ID:cdrw\" as the super user"));
   }
 
   private void collect(String parent, int depth, Found found) {

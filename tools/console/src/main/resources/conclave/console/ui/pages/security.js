@@ -34,7 +34,7 @@ function verdict({ level, verdict: sentence, findings }) {
       equal.length === members ? [] : equal.map(({ server }) => server && code(server));
     return html`<li class="row">
       ${badge(level, STATES[level])}${servers}
-      <span>${cure ? `${text}. Cure: ${cure}` : text}</span>
+      <div class="finding">${text}${cure && steps(cure)}</div>
     </li>`;
   });
   return html`<section class="card">
@@ -45,6 +45,15 @@ function verdict({ level, verdict: sentence, findings }) {
       ${items}
     </ul>
   </section>`;
+}
+
+/** @param {string} cure its steps, and the page of the manual */
+function steps(cure) {
+  const [all, page] = cure.split(". See ");
+  return html`<ol class="cure" aria-label="Cure">
+      ${all.split("; then ").map((step) => html`<li>${step}</li>`)}
+    </ol>
+    ${page && html`<small>See ${code(page)}</small>`}`;
 }
 
 /** @param {Api["SecurityFinding"]} finding @returns all but its member and address */
@@ -75,7 +84,7 @@ function ports(members) {
     ["Address", (_, row) => addresses(row).map((address) => html`<div>${code(address)}</div>`)],
     ["Level", ({ level }) => badge(level, STATES[level])],
     ["A client without credentials", ({ text }) => text, "wrap"],
-    ["Cure", ({ cure }) => cure ?? NONE, "wrap"],
+    ["Cure", ({ cure }) => (cure ? steps(cure) : NONE), "wrap"],
   ]);
   return html`<${Card}
     title=${title}
