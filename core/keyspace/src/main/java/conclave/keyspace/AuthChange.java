@@ -5,6 +5,8 @@ import conclave.protocol.JuteWriter;
 import conclave.protocol.MalformedRecordException;
 import java.nio.charset.Charset;
 import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A change of users, roles or permissions.
@@ -69,8 +71,12 @@ public record AuthChange(
    * digest covers the name, and a decoder of UTF-8 would replace its surrogates.
    */
   static String readName(JuteReader in) {
+    return Objects.requireNonNullElse(readNullableName(in), JuteReader.NULL_STRING);
+  }
+
+  static @Nullable String readNullableName(JuteReader in) {
     byte[] bytes = in.readBuffer();
-    return bytes == null ? JuteReader.NULL_STRING : new String(bytes, Charset.forName("CESU-8"));
+    return bytes == null ? null : new String(bytes, Charset.forName("CESU-8"));
   }
 
   void write(JuteWriter out) {

@@ -128,7 +128,7 @@ public final class RequestCodec {
   public static Request read(JuteReader in) {
     int kind = in.readByte();
     return kind == AS
-        ? new Request.As(in.readNullableString(), readPlain(in.readByte(), in))
+        ? new Request.As(AuthChange.readNullableName(in), readPlain(in.readByte(), in))
         : readPlain(kind, in);
   }
 

@@ -289,4 +289,14 @@ class AuthTest {
           .isEqualTo(stored.digest());
     }
   }
+
+  @Test
+  void aForwardedRequestKeepsAUserWithSurrogates() {
+    for (String user : Arrays.asList("\ud842\udfb7", "", null)) {
+      Request request = new Request.As(user, new Request.Compact(1));
+      JuteWriter sent = new JuteWriter();
+      RequestCodec.write(request, sent);
+      assertThat(RequestCodec.read(new JuteReader(sent.toByteArray()))).isEqualTo(request);
+    }
+  }
 }

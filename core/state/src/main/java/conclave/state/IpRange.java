@@ -11,23 +11,48 @@ public final class IpRange {
   private static final int V6_GROUPS = 8;
   private static final int MAX_HEX_DIGITS = 4;
 
-  private IpRange() {}
+  private final byte[] address;
+  private final int prefixBits;
+
+  private IpRange(byte[] address, int prefixBits) {
+    this.address = address;
+    this.prefixBits = prefixBits;
+  }
 
   public static boolean isValid(String range) {
-    return prefixBits(range) >= 0;
+    return of(range) != null;
   }
 
   public static boolean matches(String range, String address) {
-    int bits = prefixBits(range);
-    byte[] wanted = bits < 0 ? null : parse(addressOf(range));
-    byte[] found = parse(address);
-    if (wanted == null || found == null || wanted.length != found.length) {
+    IpRange wanted = of(range);
+    IpRange found = address.indexOf('/') < 0 ? of(address) : null;
+    return wanted != null && found != null && wanted.contains(found);
+  }
+
+  /** Parses an address or a range; null if it is malformed. */
+  public static @Nullable IpRange of(String range) {
+    byte[] address = parse(addressOf(range));
+    if (address == null) {
+      return null;
+    }
+    int slash = range.indexOf('/');
+    int all = 8 * address.length;
+    int bits = slash < 0 ? all : number(range.substring(slash + 1), 10);
+    return bits >= 0 && bits <= all ? new IpRange(address, bits) : null;
+  }
+
+  /** The number of significant leading bits. */
+  public int prefixBits() {
+    return prefixBits;
+  }
+
+  public boolean contains(IpRange single) {
+    if (address.length != single.address.length) {
       return false;
     }
-    for (int i = 0; i < wanted.length; i++) {
-      int bitsHere = Math.max(0, Math.min(8, bits - 8 * i));
-      int mask = 0xff00 >> bitsHere & 0xff;
-      if (((wanted[i] ^ found[i]) & mask) != 0) {
+    for (int i = 0; i < address.length; i++) {
+      int mask = 0xff00 >> Math.clamp(prefixBits - 8 * i, 0, 8) & 0xff;
+      if (((address[i] ^ single.address[i]) & mask) != 0) {
         return false;
       }
     }
@@ -37,18 +62,6 @@ public final class IpRange {
   private static String addressOf(String range) {
     int slash = range.indexOf('/');
     return slash < 0 ? range : range.substring(0, slash);
-  }
-
-  /** The number of significant leading bits, or -1 if the range is malformed. */
-  private static int prefixBits(String range) {
-    byte[] address = parse(addressOf(range));
-    if (address == null) {
-      return -1;
-    }
-    int slash = range.indexOf('/');
-    int all = 8 * address.length;
-    int bits = slash < 0 ? all : number(range.substring(slash + 1), 10);
-    return bits <= all ? bits : -1;
   }
 
   private static byte @Nullable [] parse(String address) {

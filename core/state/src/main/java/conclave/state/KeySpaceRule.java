@@ -37,7 +37,8 @@ record KeySpaceRule(
     if (effect instanceof Effect.ChangeAuth) {
       long mostBytes = Math.min(Auth.MAX_BYTES, limits.maxKeyBytes() / 2);
       if (next.auth().sizeBytes() > mostBytes) {
-        notices.keysRefused("bytes of etcd's users and roles", next.auth().sizeBytes(), mostBytes);
+        notices.limitExceeded(
+            0, "bytes of etcd's users and roles", next.auth().sizeBytes(), mostBytes);
         return Verdict.REFUSED;
       }
     }

@@ -22,6 +22,7 @@ import conclave.protocol.LoggedTxn;
 import conclave.protocol.OpCode;
 import conclave.protocol.Paths;
 import conclave.protocol.Request;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +31,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReplicatedKeysTest {
   private static final Caller SERVER = new Caller(0, 0, List.of());
 
-  private final Harness leader = new Harness();
+  private final List<String> fullSpaces = new ArrayList<>();
+  private final Notices notices =
+      new Notices() {
+        @Override
+        public void keysRefused(String what, long wouldBe, long limit) {
+          fullSpaces.add(what);
+        }
+      };
+  private final Harness leader = new Harness(new StateMachine(StateConfig.DEFAULT, notices));
 
   static ReplicatedKeys.Prepared put(Harness on, String key, String value) {
     Put put = Put.of(key.getBytes(UTF_8), value.getBytes(UTF_8));
@@ -195,6 +204,7 @@ class ReplicatedKeysTest {
       assertThat(++roles * 500_000).isLessThan(Limits.MAX_TXN_BYTES);
     }
     assertThat(roles).isGreaterThan(20);
+    assertThat(fullSpaces).isEmpty();
     assertThat(leader.state.keys().keyspace().hasSpaceAlarm()).isFalse();
     assertThat(put(leader, "a", "1").reply()).isInstanceOf(Reply.Put.class);
   }

@@ -19,12 +19,16 @@ class DenialTest {
           "protect.subtrees=true",
           "DigestAuthenticationProvider.superDigest=" + Identities.digest("SHA1", "super:s"));
 
+  @RegisterExtension static final ConclaveExtension UNPROTECTED = new ConclaveExtension();
+
   @RegisterExtension final Captured captured = new Captured();
+
+  private ConclaveExtension server = SERVER;
 
   private int run(String line) {
     captured.reset();
     return Main.execute(
-        Stream.concat(Stream.of(line.split(" ")), Stream.of("--server", SERVER.connectString()))
+        Stream.concat(Stream.of(line.split(" ")), Stream.of("--server", server.connectString()))
             .toArray(String[]::new));
   }
 
@@ -46,5 +50,15 @@ class DenialTest {
     assertDenied(
         "get /app/open",
         "/app requires credentials: use --auth scheme:credentials, or another --profile.");
+  }
+
+  @Test
+  void anAncestorIsNoCauseWithoutProtectedSubtrees() {
+    server = UNPROTECTED;
+    assertThat(run("create /kafka x auth::cdrwa --auth digest:ann:a")).isZero();
+    assertThat(run("create /kafka/users x auth::cdrwa --auth digest:ann:a")).isZero();
+
+    assertDenied(
+        "get /kafka/users --auth digest:bob:b", "/kafka/users; its ACL refuses digest:bob.");
   }
 }

@@ -1,6 +1,5 @@
 package conclave.replica.admission;
 
-import conclave.state.AuthSchemes;
 import conclave.state.ClientQuotas;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -67,7 +66,7 @@ public final class CallAdmission {
     ClientQuotas current = loop.quotas();
     if (current != quotas) {
       quotas = current;
-      tenants.updateQuotas(current, AuthSchemes.DEFAULT);
+      tenants.updateQuotas(current);
       accounts.forEach(CallAccount::updateTenant);
     }
   }

@@ -1,13 +1,13 @@
 package conclave.replica.admission;
 
-import conclave.protocol.Acl;
 import conclave.protocol.Id;
 import conclave.protocol.Paths;
 import conclave.protocol.tenant.TenantSpec;
 import conclave.state.AclRules;
-import conclave.state.AuthSchemes;
 import conclave.state.ClientQuota;
 import conclave.state.ClientQuotas;
+import conclave.state.IpRange;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * both name the same, the quota counts, because it is the more specific.
  */
 public final class TenantRules {
-  static final TenantRules NONE = new TenantRules(ClientQuotas.NONE, AuthSchemes.DEFAULT);
+  static final TenantRules NONE = new TenantRules(ClientQuotas.NONE);
 
   /** The quota for each address without one of its own. */
   private static final String DEFAULT = "default";
@@ -33,14 +33,27 @@ public final class TenantRules {
   private static final String IP = "ip";
 
   private final ClientQuotas quotas;
-  private final AuthSchemes schemes;
 
-  TenantRules(ClientQuotas quotas, AuthSchemes schemes) {
+  private record Network(String name, IpRange range) {}
+
+  /** Single addresses come before networks, and small networks before large ones. */
+  private final List<Network> networks = new ArrayList<>();
+
+  TenantRules(ClientQuotas quotas) {
     this.quotas = quotas;
-    this.schemes = schemes;
+    namesWith(IP + ":")
+        .forEach(name -> {
+          IpRange range = IpRange.of(name.substring(IP.length() + 1));
+          if (range != null) {
+            networks.add(new Network(name, range));
+          }
+        });
+    networks.sort(
+        Comparator.comparingInt((Network each) -> -each.range.prefixBits())
+            .thenComparing(Network::name));
   }
 
-  /** Each event loop has its own rules, so they search the shared tables, and keep no copy. */
+  /** Each event loop has its own rules, so they search the shared tables, and copy no paths. */
   private Stream<String> namesWith(String prefix) {
     return Stream.concat(namesWith(prefix, quotas.byName()), namesWith(prefix, quotas.tenants()));
   }
@@ -50,15 +63,6 @@ public final class TenantRules {
         table.ceilingKey(prefix),
         name -> name != null && name.startsWith(prefix),
         table::higherKey);
-  }
-
-  private static int prefixBits(Id id) {
-    int slash = id.id().indexOf('/');
-    try {
-      return slash < 0 ? Integer.MAX_VALUE : Integer.parseInt(id.id().substring(slash + 1));
-    } catch (NumberFormatException e) {
-      return -1;
-    }
   }
 
   ClientQuotas quotas() {
@@ -106,7 +110,7 @@ public final class TenantRules {
             .filter(id -> !id.scheme().equals(IP))
             .sorted(Comparator.comparing(Id::id))
             .map(id -> id.scheme() + ":" + id.id());
-    return first(logins, networksOf(ids), Stream.ofNullable(place)).orElse(address);
+    return first(logins, networksOf(address), Stream.ofNullable(place)).orElse(address);
   }
 
   /**
@@ -119,18 +123,15 @@ public final class TenantRules {
     String login = TenantSpec.ETCD + user;
     // The administrator works on the keys of all tenants.
     String place = user.equals("root") ? null : ofKey;
-    return first(
-            Stream.of(login), networksOf(List.of(new Id(IP, address))), Stream.ofNullable(place))
+    return first(Stream.of(login), networksOf(address), Stream.ofNullable(place))
         .orElse(user.isEmpty() ? address : login);
   }
 
-  /** Single addresses come before networks, and small networks before large ones. */
-  private Stream<String> networksOf(List<Id> ids) {
-    return namesWith(IP + ":")
-        .map(name -> new Id(IP, name.substring(IP.length() + 1)))
-        .filter(id -> AclRules.permits(List.of(new Acl(Acl.READ, id)), Acl.READ, ids, schemes))
-        .sorted(Comparator.comparingInt(TenantRules::prefixBits).reversed().thenComparing(Id::id))
-        .map(id -> IP + ":" + id.id());
+  private Stream<String> networksOf(String address) {
+    IpRange single = networks.isEmpty() ? null : IpRange.of(address);
+    return single == null
+        ? Stream.empty()
+        : networks.stream().filter(each -> each.range.contains(single)).map(Network::name);
   }
 
   private Optional<String> first(

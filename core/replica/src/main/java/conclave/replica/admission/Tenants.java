@@ -1,6 +1,5 @@
 package conclave.replica.admission;
 
-import conclave.state.AuthSchemes;
 import conclave.state.ClientQuota;
 import conclave.state.ClientQuotas;
 import java.util.LinkedHashSet;
@@ -35,9 +34,9 @@ public final class Tenants {
   }
 
   @SuppressWarnings("ReferenceEquality") // The object is replaced when its maps change.
-  public void updateQuotas(ClientQuotas quotas, AuthSchemes schemes) {
+  public void updateQuotas(ClientQuotas quotas) {
     if (rules.quotas() != quotas) {
-      rules = new TenantRules(quotas, schemes);
+      rules = new TenantRules(quotas);
     }
   }
 

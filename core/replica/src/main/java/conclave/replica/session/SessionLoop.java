@@ -94,7 +94,7 @@ public abstract class SessionLoop {
    * session.
    */
   public final void updateQuotas(ClientQuotas quotas) {
-    tenants().updateQuotas(quotas, settings().schemes());
+    tenants().updateQuotas(quotas);
   }
 
   // --- deliveries

@@ -2,28 +2,28 @@ package conclave.replica.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import conclave.protocol.Id;
-import conclave.state.AuthSchemes;
 import conclave.state.ClientQuota;
 import conclave.state.ClientQuotas;
+import java.lang.management.ManagementFactory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class TenantRulesTest {
   private static final Id ADDRESS = new Id("ip", "10.1.2.3");
   private static final Id KAFKA = new Id("sasl", "kafka");
-  private static final AuthSchemes SCHEMES = new AuthSchemes(Set.of("ip", "digest", "sasl"), null);
 
   private static TenantRules of(String... names) {
     Map<String, ClientQuota> quotas = new HashMap<>();
     for (String name : names) {
       quotas.put(name, new ClientQuota(name.length(), -1, -1, -1));
     }
-    return new TenantRules(ClientQuotas.of(quotas), SCHEMES);
+    return new TenantRules(ClientQuotas.of(quotas));
   }
 
   @Test
@@ -60,7 +60,7 @@ class TenantRulesTest {
   private static TenantRules withTenants(Map<String, String> tenants, String... quotas) {
     ClientQuotas plain = of(quotas).quotas();
     return new TenantRules(
-        new ClientQuotas(plain.byName(), new TreeMap<>(tenants), plain.tenantsByPrefix()), SCHEMES);
+        new ClientQuotas(plain.byName(), new TreeMap<>(tenants), plain.tenantsByPrefix()));
   }
 
   @Test
@@ -104,5 +104,24 @@ class TenantRulesTest {
   void malformedNamesMatchNoClient() {
     TenantRules rules = of("ip:", "ip:10.1.2.3/x", "ip:/", ":", "nonsense", "/", "sasl:");
     assertThat(rules.nameOf(List.of(ADDRESS, KAFKA), "/app")).isEqualTo("10.1.2.3");
+  }
+
+  @Test
+  void aLookUpParsesNoNetworks() {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long[] allocatedBytes = new long[2];
+    for (int size = 0; size < 2; size++) {
+      TenantRules rules =
+          of(
+              IntStream.range(0, size == 0 ? 100 : 1_000)
+                  .mapToObj(i -> "ip:10.%d.%d.0/24".formatted(1 + i / 256, i % 256))
+                  .toArray(String[]::new));
+      assertThat(rules.nameOf(List.of(ADDRESS), null)).isEqualTo("ip:10.1.2.0/24");
+      long before = threads.getCurrentThreadAllocatedBytes();
+      rules.nameOf(List.of(new Id("ip", "11.0.0.1")), null);
+      allocatedBytes[size] = threads.getCurrentThreadAllocatedBytes() - before;
+    }
+
+    assertThat(allocatedBytes[1]).isLessThan(2 * allocatedBytes[0]);
   }
 }

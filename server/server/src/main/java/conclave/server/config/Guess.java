@@ -13,6 +13,9 @@ public final class Guess {
     String best = null;
     int bestDistance = 1 + Math.max(1, typed.length() / 3);
     for (String candidate : candidates) {
+      if (Math.abs(typed.length() - candidate.length()) >= bestDistance) {
+        continue;
+      }
       int distance = distance(typed.toLowerCase(Locale.ROOT), candidate.toLowerCase(Locale.ROOT));
       // Without any common letter, the names aren't similar.
       if (distance < bestDistance && distance < typed.length()) {

@@ -51,6 +51,11 @@ record PropertiesText(String fileName, List<PropertiesText.Entry> entries, List<
           fileName + ": the file is saved as UTF-16; save it as ISO 8859-1 or ASCII");
       return result;
     }
+    if (text.indexOf(0) >= 0) {
+      result.problems.add(
+          fileName + ": it is not a text file, because it has bytes with the value 0");
+      return result;
+    }
     forEachLine(
         text,
         (number, isEntry, lines) -> {

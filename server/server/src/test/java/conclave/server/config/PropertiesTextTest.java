@@ -93,4 +93,11 @@ class PropertiesTextTest {
         .asString()
         .contains("UTF-16");
   }
+
+  @Example
+  void aBinaryFileIsOneProblem() {
+    PropertiesText text = PropertiesText.parse("f", "PK\3\4\n\0\0a\nb\n".repeat(1_000));
+    assertThat(text.entries()).isEmpty();
+    assertThat(text.problems()).singleElement().asString().contains("not a text file");
+  }
 }

@@ -11,6 +11,7 @@ import conclave.protocol.OpCode;
 import conclave.protocol.Paths;
 import conclave.state.TreeProtection;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
@@ -46,7 +47,8 @@ record Denial(String logins, @Nullable String cause) {
     if (acl == null) {
       int end = 0;
       for (int i = 0; i < MOST_ANCESTORS && (end = guard.indexOf('/', end + 1)) > 0; i++) {
-        if (aclOf(client, guard.substring(0, end)) == null) {
+        // Only protect.subtrees refuses a request for a missing znode.
+        if (aclOf(client, guard.substring(0, end) + "/" + UUID.randomUUID()) == null) {
           return "the ACL of its ancestor " + guard.substring(0, end);
         }
       }
