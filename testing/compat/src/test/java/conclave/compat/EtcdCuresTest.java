@@ -90,7 +90,8 @@ class EtcdCuresTest extends EtcdFlagsFixture {
 
   private void follow(String step) throws Exception {
     switch (step) {
-      case "give each application a user and a role" -> {}
+      case "give each application a user and a role",
+          "restart each \"backup follow\" with --config DATA-DIR/zoo.cfg" -> {}
       case "run \"etcdctl user add root\"" -> etcdctl(1, "user add root:secret");
       case "run \"etcdctl auth enable\"" -> {
         etcdctl(1, "auth enable");

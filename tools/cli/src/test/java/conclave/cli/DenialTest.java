@@ -6,7 +6,6 @@ import conclave.cli.common.Captured;
 import conclave.cli.common.ExitCode;
 import conclave.server.auth.Identities;
 import conclave.testkit.ConclaveExtension;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -28,13 +27,12 @@ class DenialTest {
   private int run(String line) {
     captured.reset();
     return Main.execute(
-        Stream.concat(Stream.of(line.split(" ")), Stream.of("--server", server.connectString()))
-            .toArray(String[]::new));
+        line.replaceFirst(" ", " --server " + server.connectString() + " ").split(" "));
   }
 
   private void assertDenied(String line, String end) {
     assertThat(run(line)).isEqualTo(ExitCode.REFUSED);
-    assertThat(captured.err()).startsWith("Not permitted on /").endsWith(end + "\n");
+    assertThat(captured.err()).contains("Not permitted on /").endsWith(end + "\n");
   }
 
   @Test
@@ -44,6 +42,7 @@ class DenialTest {
     assertDenied(
         "create /other" + ann,
         "protect.root, which admits only administrators, refuses digest:ann.");
+    assertDenied("lock" + ann + " /app/lock true", " refuses digest:ann.");
     assertDenied("get /app" + ann, "/app; its ACL refuses digest:ann.");
     assertDenied("create /app/new" + ann, "; the ACL of /app refuses digest:ann.");
     assertDenied("get /app/open/deep" + ann, "; the ACL of its ancestor /app refuses digest:ann.");

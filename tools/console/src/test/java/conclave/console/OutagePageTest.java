@@ -60,7 +60,16 @@ class OutagePageTest {
       browser.driver.switchTo().window(windows.get("security"));
       browser.open(ensemble.api.url() + "#/clients").sees("No quorum").lacks("whoAmI");
 
-      for (ChildServer server : killed) {
+      browser.until(
+          "the member counts the console's calls",
+          () -> ensemble.api.get("activity").text().contains(" failed "));
+      assertThat(ensemble.api.get("activity?withoutConsole").ok().text())
+          .doesNotContain(" failed ");
+
+      ensemble.servers.getFirst().kill();
+      browser.sees("No member answers this console").lacks("accepts no changes");
+
+      for (ChildServer server : ensemble.servers) {
         server.startAgain();
       }
       for (String window : windows.values()) {

@@ -9,6 +9,7 @@ import conclave.client.ConclaveClient;
 import conclave.console.access.Backend;
 import conclave.console.ensemble.Member;
 import conclave.harness.FrameRelay;
+import conclave.harness.Http;
 import conclave.protocol.CreateMode;
 import conclave.protocol.OpCode;
 import java.net.InetSocketAddress;
@@ -68,6 +69,38 @@ class UnknownPageTest extends PageFixture {
   }
 
   @Test
+  void withoutAnyListTheSessionsAreUnknown() throws Exception {
+    try (Fixture own = new Fixture("4lw.commands.whitelist=srvr");
+        ConclaveClient client = own.connect()) {
+      Api blind =
+          own.open(
+              ANY_PORT,
+              new Backend(Target.of(own.server.connectString()), "SHA1", 0xfffff),
+              List.of(new Member(new InetSocketAddress("127.0.0.1", own.server.port()), null)));
+      browser.open(blind.url() + "#/clients").sees("Sessions\nunknown").lacks("0 sessions");
+      browser.open(blind.url() + pageOf(client)).sees("unknown whether this session lives");
+      open("overview");
+    }
+  }
+
+  @Test
+  void dataIsOldWhileItsRenewalIsLate() throws Exception {
+    CompletableFuture<Void> seen = new CompletableFuture<>();
+    try (FrameRelay relay = new FrameRelay(fixture.server::port)) {
+      Api slow = fixture.open(ANY_PORT, relay.connectString());
+      browser.open(slow.url() + "#/clients").sees("Connected for");
+      relay.beforeEach(request -> seen.join());
+      try {
+        browser.sees("Not live").has(".old").lacks("No server is available");
+      } finally {
+        seen.complete(null);
+      }
+      browser.lacks("Not live");
+      open("overview");
+    }
+  }
+
+  @Test
   void aPathMayEndWithASlash() {
     try (ConclaveClient client = fixture.connect()) {
       new Programs(client, "").ephemeral("/shop/stock/lock-0000000001", "worker-1");
@@ -78,6 +111,11 @@ class UnknownPageTest extends PageFixture {
   @Test
   void theConsolesProbesOfEtcdsPortAreNoCause() throws Exception {
     try (Fixture own = new Fixture()) {
+      for (int i = 0; i < 8; i++) {
+        // The read by which the console finds a member fails, as it does without a quorum.
+        Http.at(own.etcd.url().getPort())
+            .post("/v3/kv/range", Api.json("{'key':'AA==','count_only':true,'revision':'99'}"));
+      }
       call(own.etcd, "auth/user/add", "name", "root", "password", "p");
       call(own.etcd, "auth/user/grant", "user", "root", "role", "root");
       call(own.etcd, "auth/enable");

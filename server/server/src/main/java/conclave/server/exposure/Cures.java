@@ -87,7 +87,7 @@ record Cures(ServerConfig config) {
         TLS_FOR_CLIENTS,
         "give each client of etcd a certificate",
         set(settings),
-        "give each of them https://");
+        "give each of them https:// at once, because a restarted member refuses http://");
   }
 
   String tlsBetweenMembers() {
@@ -95,6 +95,7 @@ record Cures(ServerConfig config) {
       return of(
           "docs/operate/start-as-etcd.md#switch-the-peer-urls-to-tls",
           "add --peer-cert-file, --peer-key-file, --peer-trusted-ca-file and --peer-client-cert-auth",
+          "restart each \"backup follow\" with --config DATA-DIR/zoo.cfg",
           "for one member at a time, run \"etcdctl member update ID --peer-urls=https://HOST:PORT\", and restart it with that URL");
     }
     ServerConfig.QuorumSecurity members = config.ensemble().security();
@@ -104,6 +105,7 @@ record Cures(ServerConfig config) {
       settings.add("portUnification=true");
     }
     List<String> steps = firstStep(settings);
+    steps.add("give each backup a certificate of the members' CA");
     if (!members.sslQuorum()) {
       steps.add("set sslQuorum=true");
     }

@@ -63,7 +63,7 @@ public final class Exposure {
         !facts.config().security().enforcedAuthSchemes().isEmpty() || !ports.admitsAnonymous();
     return wantsLogins && ports.isEtcdOpen()
         ? List.of(
-            "clients of ZooKeeper must log in, but etcd's port %s is open to all; set protect.keys=true"
+            "clients of ZooKeeper must log in, but etcd's port %s is open to all; \"conclave status --security\" has the cure"
                 .formatted(facts.bound().etcd()))
         : List.of();
   }

@@ -229,7 +229,8 @@ final class PortExposure {
     return new Access(
         WARNING,
         "reads settings, clients, and open paths and keys that are in use",
-        PortFinding.cureWithSuperUser("set protect.commands=true"));
+        PortFinding.cureWithSuperUser(
+            "give each separate console the super user's login by --auth-file; then set protect.commands=true"));
   }
 
   /** A console that reaches any port by TLS has the server's certificate, and needs a login. */

@@ -37,8 +37,11 @@ record Columns(
     return kind.equals("read") || kind.equals("write");
   }
 
-  /** Whether it counts the calls by which tools find out what a visitor of etcd's port may do. */
+  /** Whether it counts the calls by which tools find a port of etcd, and a visitor's rights. */
   boolean isProbeOfRights() {
-    return api == Api.KEYS && operation.matches("authStatus|userList|leaseLeases");
+    // KeyPorts reads the first possible key to find a member that serves.
+    boolean isFailedProbe = isFailure && operation.equals("get") && path.equals("\\x00");
+    return api == Api.KEYS
+        && (isFailedProbe || operation.matches("authStatus|userList|leaseLeases"));
   }
 }

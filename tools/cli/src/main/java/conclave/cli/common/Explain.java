@@ -22,8 +22,6 @@ public final class Explain {
   /** Ends the message of a creation whose parent is missing. */
   public static final String WITH_PARENTS = "; \"create -p\" creates missing parents.";
 
-  public static final String HOW_TO_LOG_IN = "use --auth scheme:credentials, or another --profile";
-
   private Explain() {}
 
   public static CommandFailure failure(ConclaveException e) {
@@ -122,9 +120,7 @@ public final class Explain {
       case NO_AUTH ->
           "Not permitted on "
               + path
-              + "; an ACL or a setting protect.* requires other credentials: "
-              + HOW_TO_LOG_IN
-              + ".";
+              + "; an ACL or a setting protect.* refuses this client. \"conclave shell whoami\" shows its logins.";
       case AUTH_FAILED -> "The server refused the credentials given with --auth.";
       case INVALID_ACL ->
           "The server does not accept that ACL; use the form scheme:id:cdrwa, as in"

@@ -1,10 +1,13 @@
 package conclave.cli.coordination;
 
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.Denial;
 import conclave.cli.common.DurationOption;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.VisibleText;
 import conclave.client.ConclaveClient;
+import conclave.client.RefusedException;
+import conclave.protocol.ErrorCode;
 import conclave.protocol.Paths;
 import conclave.recipes.Contender;
 import conclave.recipes.Held;
@@ -103,11 +106,24 @@ public abstract class GuardedCommand implements Callable<Integer> {
       subreaper = Subreaper.become(this::say);
     }
     try (ConclaveClient client = session.connect()) {
-      return run(client);
+      return runOrExplain(client);
     } catch (IllegalArgumentException e) {
       throw new CommandFailure(ExitCode.USAGE, e.getMessage() + ".", e);
     } catch (CompletionException e) {
       throw SessionOptions.explained(e);
+    }
+  }
+
+  private int runOrExplain(ConclaveClient client) throws CommandFailure, InterruptedException {
+    try {
+      return run(client);
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof RefusedException refused
+          && refused.error() == ErrorCode.NO_AUTH) {
+        Denial denial = Denial.of(client, refused.op(), refused.path());
+        throw new CommandFailure(ExitCode.REFUSED, denial.message(refused.path()), e);
+      }
+      throw e;
     }
   }
 

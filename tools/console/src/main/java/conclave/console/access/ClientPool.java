@@ -68,7 +68,11 @@ public final class ClientPool implements AutoCloseable {
             credentials.equals(Credentials.NONE)
                 ? connector.connectAnonymous()
                 : connector.connect(credentials, UnaryOperator.identity()));
-    shared.client.thenAccept(open -> sessions.add(open.unguarded().sessionId()));
+    shared.client.thenAccept(open -> {
+      sessions.add(open.unguarded().sessionId());
+      // After a long outage, the client has a new session.
+      open.unguarded().onSession(event -> sessions.add(open.unguarded().sessionId()));
+    });
     clients.put(credentials, shared);
     return shared;
   }

@@ -2,6 +2,7 @@ package conclave.cli.shell.session;
 
 import conclave.admin.subtree.TreeWalk;
 import conclave.cli.common.CommandFailure;
+import conclave.cli.common.Denial;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.Explain;
 import conclave.cli.common.PathText;
@@ -64,12 +65,9 @@ public final class Refusals {
 
   private static String denied(Shell shell, RefusedException e) {
     ConclaveClient client = shell.clientOrNull();
-    Denial denial =
-        client == null
-            ? new Denial("", null)
-            : Denial.of(client.within(FOR_A_HINT), e.op(), e.path());
+    Denial denial = client == null ? new Denial("", null) : Denial.of(client, e.op(), e.path());
     return shell.isPlain()
-        ? "Not permitted on " + e.path() + denial.text(Explain.HOW_TO_LOG_IN)
+        ? denial.message(e.path())
         : "Insufficient permission : " + e.path() + denial.text("\"addauth digest user:password\"");
   }
 

@@ -88,7 +88,7 @@ public final class DeleteAllCommand implements ShellCommand {
 
   private static final class Reporter implements TreeDeletion.Obstacles {
     private static final String LOG_IN =
-        "An ACL forbids it. Log in with --auth or addauth, if necessary as the super user.";
+        "An ACL or a setting protect.* forbids it. Log in as its owner, or as the super user.";
 
     private final Shell shell;
 

@@ -32,7 +32,7 @@ export function quotaName(tenant) {
 
 /** Whether a client quota of this name can apply to a client. @param {string} name */
 export const isQuotaName = (name) =>
-  /^(default|ip:([\d.]+|[\da-f]*:[\da-f:.]+(%\w+)?)(\/\d+)?|digest:.+:.+|(sasl|x509|etcd):.+|(\/[^/]+)+)$/.test(
+  /^(default|ip:([\d.]+|[\da-f]*:[\da-f:.]+(%\w+)?)(\/\d+)?|digest:.+:.+|(sasl|x509|etcd):.+|(\/[^/]+)+)(?<!\s)$/.test(
     name,
   );
 

@@ -4,9 +4,12 @@ import { setOld } from "./age.js";
 import { hasCode } from "./api.js";
 import { consoleTimeMs } from "./clock.js";
 
-/** A slow load is repeated after this multiple of its duration at the earliest. */
+/** A costly load is repeated after this multiple of its duration at the earliest. */
 const PAUSE_FACTOR = 5;
 const RETRY_MS = 3000;
+/** Data is old when its renewal takes longer. */
+const LATE_MS = 5000;
+const TIMEOUT_MS = 30_000;
 
 export const App = createContext(
   /** @type {{info?: Api["Info"], isLive: boolean, logIn?: () => void, lacksQuorum?: boolean}} */ ({
@@ -19,15 +22,15 @@ export function useMayWrite() {
 }
 
 /**
- * Loads data, one request at a time. Old data stays while no server is available, and the page
- * says so.
+ * Loads data, one request at a time. Old data stays while its renewal is late or no server is
+ * available, and the page says so.
  * @template T
  * @param {unknown[]} subject what is loaded; a change discards the data
  * @param {(signal: AbortSignal, previous: T | undefined, show: (partial: T) => void) => Promise<T>} load
- * @param {{everyMs?: number, version?: number | string}} options when to load again
+ * @param {{everyMs?: number, version?: number | string, isCostly?: boolean}} options when to load again
  * @returns {Loaded<T>}
  */
-export function useLoad(subject, load, { everyMs = 0, version = 0 } = {}) {
+export function useLoad(subject, load, { everyMs = 0, version = 0, isCostly = false } = {}) {
   const { info, isLive } = useContext(App);
   const key = JSON.stringify(subject);
   const [state, setState] = useState(
@@ -52,6 +55,7 @@ export function useLoad(subject, load, { everyMs = 0, version = 0 } = {}) {
         setState({ key, data, error });
       }
     }
+    const markOld = () => abort.signal.aborted || setOld(abort, loadedMs);
     function poll() {
       if (current.isLive) {
         run();
@@ -65,16 +69,21 @@ export function useLoad(subject, load, { everyMs = 0, version = 0 } = {}) {
       }
       clearTimeout(timer);
       const startMs = performance.now();
+      const isRenewal = everyMs > 0 && data !== undefined;
+      const late = isRenewal ? setTimeout(markOld, LATE_MS) : 0;
+      const timeouts = everyMs && !isCostly ? [AbortSignal.timeout(TIMEOUT_MS)] : [];
       let pauseMs;
       try {
-        show(await current.load(abort.signal, data, show));
-        pauseMs = everyMs && Math.max(everyMs, PAUSE_FACTOR * (performance.now() - startMs));
+        show(await current.load(AbortSignal.any([abort.signal, ...timeouts]), data, show));
+        const restMs = PAUSE_FACTOR * (performance.now() - startMs);
+        pauseMs = everyMs && Math.max(everyMs, isCostly ? restMs : Math.min(restMs, RETRY_MS));
       } catch (error) {
         const isPassing = hasCode(error, "unavailable", "limit");
         show(isPassing ? data : undefined, error);
         // Only a login helps, and that loads again. The servers would count each failure.
         pauseMs = isPassing ? RETRY_MS : hasCode(error, "unauthenticated") ? 0 : everyMs;
       }
+      clearTimeout(late);
       if (requested > 1) {
         timer = setTimeout(run, performance.now() - startMs);
       } else if (pauseMs) {

@@ -162,6 +162,11 @@ function sessions({ sessions, total, silentServers }) {
     ["Ephemerals", ({ ephemeralCount }) => known(ephemeralCount, number), "number"],
     ["Watches", ({ watchCount }) => known(watchCount, number), "number"],
   ]);
+  if (total === 0 && silentServers.length > 0) {
+    return html`<${Card} title="Sessions" aside=${known(null, number)}
+      >${empty("Not all members list their sessions.")}<//
+    >`;
+  }
   const count = html`<small
     >${sessions.length < total && `busiest ${sessions.length} of `}${counted(total, "session")}</small
   >`;
@@ -175,11 +180,14 @@ function Session({ session }) {
   /** @type {Loaded<Api["ClientDetails"]>} */
   const loaded = useLoad([session], (signal) => get("client", { session }, signal), REFRESH);
   return html`<h1>Session ${session}</h1>
-    ${whenLoaded(loaded, ({ session, ephemerals, watches }) => [session.connection || session.ephemeralCount ? connectionOf(session) : html`<${Departed} session=${session.id} />`, html`<div class="halves">${paths("Ephemeral znodes", ephemerals, session.ephemeralCount)}${paths("Watched znodes", watches, session.watchCount)}</div>`])}`;
+    ${whenLoaded(loaded, ({ session, ephemerals, watches }) => [session.connection || session.ephemeralCount ? connectionOf(session) : html`<${Departed} session=${session.id} isListed=${session.watchCount !== null} />`, html`<div class="halves">${paths("Ephemeral znodes", ephemerals, session.ephemeralCount)}${paths("Watched znodes", watches, session.watchCount)}</div>`])}`;
 }
 
-/** What the members remember of a session without a connection. @param {{session: string}} props */
-function Departed({ session }) {
+/**
+ * What the members remember of a session without a connection.
+ * @param {{session: string, isListed: boolean}} props isListed: all members list their sessions
+ */
+function Departed({ session, isListed }) {
   /** @type {Loaded<[Api["Authors"], Api["Activity"]]>} */
   const loaded = useLoad([session], (signal) =>
     Promise.all([get("authors", { session }, signal), get("activity", {}, signal)]),
@@ -187,6 +195,9 @@ function Departed({ session }) {
   return whenLoaded(loaded, ([authors, activity]) => {
     const ended = activity.ended.find(({ id, api }) => id === session && api === "znodes");
     const client = authors.sessions[0]?.client ?? ended?.client;
+    if (!ended && !isListed) {
+      return notice("warning", "It is unknown whether this session lives", LISTING_CURE);
+    }
     if (!ended && !client) {
       return notice(
         "",

@@ -73,7 +73,7 @@ export function Coordination({ view }) {
         ><button>Show</button>
       </form>
     </div>
-    ${isFallback && notice("", "This list is not live", "No server lists its ephemerals, so the tree is searched once. Enable the members' AdminServers.", html`<button onClick=${searched.reload}>Search again</button>`)}
+    ${isFallback && notice("", "This list is not live", "No server lists its ephemerals, so the tree is searched once. Enable the members' AdminServers. With protect.commands, log in as an administrator.", html`<button onClick=${searched.reload}>Search again</button>`)}
     ${whenLoaded(lacksZnode ? { ...listed, data: NOTHING, error: null } : listed, () => isEmpty && html`<div class="card">${empty(["No locks, elections or services here. To see one, run ", code("conclave lock /demo sleep 60")])}</div>`)}
     ${sections(recipes).map(
       ([title, lines]) =>

@@ -62,7 +62,7 @@ function Changes({ view }) {
         signal,
       );
     },
-    { everyMs: view.after || moment ? 0 : REFRESH_MS },
+    { everyMs: view.after || moment ? 0 : REFRESH_MS, isCostly: true },
   );
   const done = (/** @type {Api["Plan"]} */ plan) => {
     setResult(plan);

@@ -9,6 +9,7 @@ import { eventTable, useActivity } from "../parts/activity.js";
 import { badge, Card, code, facts, table, time } from "../parts/basics.js";
 import { seriesDot } from "../parts/chart.js";
 import { RangePicker } from "../parts/range.js";
+import { outageTitle } from "../parts/outage.js";
 import { notice, whenLoaded } from "../parts/states.js";
 import { Causes } from "./overview/causes.js";
 import { charts, legend } from "./overview/charts.js";
@@ -18,7 +19,6 @@ import { charts, legend } from "./overview/charts.js";
 const SHOWN_MS = 30 * 60_000;
 const MOST_POINTS = 3000;
 const SHOWN_EVENTS = 8;
-const TIMEOUT_MS = 15_000;
 const MEMBER_EVENTS = ["election", "slow_disk", "hung_disk", "pause"];
 /** Two answers may give one event slightly different times. */
 const SAME_EVENT_MS = 5000;
@@ -34,11 +34,7 @@ async function load(view, signal, previous) {
   /** @type {Sample} */
   let next;
   do {
-    next = await get(
-      "overview",
-      { afterMs },
-      AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]),
-    );
+    next = await get("overview", { afterMs }, signal);
     points.push(...next.points);
     afterMs = next.points.at(-1)?.timeMs;
   } while (afterMs && afterMs < Math.min(next.timeMs, wanted.untilMs ?? Infinity));
@@ -96,7 +92,7 @@ export function Overview({ view }) {
 /** @param {Sample} sample @param {boolean} isStale */
 function verdict({ status, summary, timeMs }, isStale) {
   const { level, findings, may_fail } = status.verdict;
-  const headline = status.quorum ? HEADLINES[level] : "No quorum";
+  const headline = status.quorum ? HEADLINES[level] : outageTitle(status);
   const figures = {
     "Voters up": status.quorum ? `${status.voters_up} of ${status.voters}` : NONE,
     "May fail": number(may_fail),

@@ -8,11 +8,12 @@ import { App, useLoad } from "../lib/load.js";
 import { link } from "../lib/route.js";
 import { notice } from "./states.js";
 
-/** @typedef {{lacksQuorum: boolean, quorumMs?: number}} Quorum */
+/** @typedef {{lacksQuorum: boolean, title: string, quorumMs?: number}} Quorum */
 
 /** These pages ask the members one by one, so their data stays current without a quorum. */
 const WITHOUT_QUORUM = ["overview", "traffic"];
 const QUORUM = {};
+const NO_QUORUM = "No quorum";
 
 /** @param {AbortSignal} signal @param {Quorum | undefined} previous @returns {Promise<Quorum>} */
 async function loadQuorum(signal, previous) {
@@ -21,8 +22,15 @@ async function loadQuorum(signal, previous) {
   const lacksQuorum = status.verdict.findings.some(
     ({ kind, level }) => kind === "quorum" && level === "critical",
   );
-  return { lacksQuorum, quorumMs: lacksQuorum ? previous?.quorumMs : timeMs };
+  const title = outageTitle(status);
+  return { lacksQuorum, title, quorumMs: lacksQuorum ? previous?.quorumMs : timeMs };
 }
+
+/** Members that the console can't reach may have a quorum. @param {Status} status */
+export const outageTitle = ({ servers }) =>
+  servers.some(({ error }) => !error || error.startsWith("not serving"))
+    ? NO_QUORUM
+    : "No member answers this console";
 
 /**
  * Applies one rule to every page: data that can't be renewed is dimmed and dated.
@@ -30,7 +38,11 @@ async function loadQuorum(signal, previous) {
  */
 export function Outage({ page, children }) {
   const app = useContext(App);
-  const { lacksQuorum, quorumMs } = useLoad([], loadQuorum, { everyMs: 2000 }).data ?? {};
+  const {
+    lacksQuorum,
+    title = "",
+    quorumMs,
+  } = useLoad([], loadQuorum, { everyMs: 2000 }).data ?? {};
   const frozenMs = lacksQuorum && !WITHOUT_QUORUM.includes(page) ? quorumMs : undefined;
   useEffect(() => {
     setOld(QUORUM, frozenMs);
@@ -40,7 +52,7 @@ export function Outage({ page, children }) {
   const dated = sinceMs && `Any data below is from ${period(sinceMs, sinceMs)}.`;
 
   return html`<${App.Provider} value=${{ ...app, lacksQuorum }}
-    >${lacksQuorum && page !== "overview" ? notice("critical", "No quorum", ["The ensemble accepts no changes. ", dated], html`<a class="button" href=${link("overview")}>Overview</a>`) : dated && notice("warning", "Not live", dated)}
+    >${lacksQuorum && page !== "overview" ? notice("critical", title, [title === NO_QUORUM && "The ensemble accepts no changes. ", dated], html`<a class="button" href=${link("overview")}>Overview</a>`) : dated && notice("warning", "Not live", dated)}
     <div class="stack ${sinceMs ? "old" : ""}">${children}</div><//
   >`;
 }

@@ -34,7 +34,7 @@ export function Failure({ error, retry }) {
     // The top of the page already says why a read has failed.
     return retry
       ? null
-      : notice("critical", "No quorum", `This needs a quorum of the members. ${OUTCOMES[outcome]}`);
+      : notice("critical", title, `The console reaches no quorum. ${OUTCOMES[outcome]}`);
   }
   if (hasCode(error, "forbidden", "unauthenticated")) {
     return notice(

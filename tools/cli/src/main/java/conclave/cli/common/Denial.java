@@ -1,6 +1,5 @@
-package conclave.cli.shell.session;
+package conclave.cli.common;
 
-import conclave.cli.common.VisibleText;
 import conclave.client.ConclaveClient;
 import conclave.client.ConclaveException;
 import conclave.client.RefusedException;
@@ -10,6 +9,7 @@ import conclave.protocol.Id;
 import conclave.protocol.OpCode;
 import conclave.protocol.Paths;
 import conclave.state.TreeProtection;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -23,11 +23,13 @@ import org.jspecify.annotations.Nullable;
  * @param logins as {@code scheme:user}; empty without one
  * @param cause a clause; null if it is the ACL of the request's own znode
  */
-record Denial(String logins, @Nullable String cause) {
+public record Denial(String logins, @Nullable String cause) {
   private static final int MOST_ANCESTORS = 20;
+  private static final Duration PATIENCE = Duration.ofMillis(500);
 
   /** Asks the server. Without an answer, it assumes the znode's own ACL. */
-  static Denial of(ConclaveClient client, OpCode op, String path) {
+  public static Denial of(ConclaveClient connected, OpCode op, String path) {
+    ConclaveClient client = connected.within(PATIENCE);
     try {
       String logins =
           client.whoAmI().join().stream()
@@ -77,10 +79,15 @@ record Denial(String logins, @Nullable String cause) {
    *
    * @param howToLogIn for a client without a login
    */
-  String text(String howToLogIn) {
+  public String text(String howToLogIn) {
     String subject = cause == null ? "its ACL" : cause;
     return logins.isEmpty()
         ? "; " + subject + " requires credentials: " + howToLogIn + "."
         : "; " + subject + " refuses " + logins + ".";
+  }
+
+  /** Returns the message of a command outside of the shell. */
+  public String message(String path) {
+    return "Not permitted on " + path + text("use --auth scheme:credentials, or another --profile");
   }
 }
