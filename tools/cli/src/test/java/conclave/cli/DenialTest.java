@@ -43,6 +43,7 @@ class DenialTest {
         "create /other" + ann,
         "protect.root, which admits only administrators, refuses digest:ann.");
     assertDenied("lock" + ann + " /app/lock true", " refuses digest:ann.");
+    assertDenied("delete -r /app" + ann, " refuses digest:ann.");
     assertDenied("get /app" + ann, "/app; its ACL refuses digest:ann.");
     assertDenied("create /app/new" + ann, "; the ACL of /app refuses digest:ann.");
     assertDenied("get /app/open/deep" + ann, "; the ACL of its ancestor /app refuses digest:ann.");

@@ -36,7 +36,7 @@ public final class Refusals {
     if (e instanceof RefusedException refused
         && refused.error() == ErrorCode.NO_AUTH
         && refused.op() != OpCode.RECONFIG) {
-      return new CommandFailure(ExitCode.REFUSED, denied(shell, refused), e);
+      return new CommandFailure(ExitCode.REFUSED, denied(shell, refused.op(), refused.path()), e);
     }
     if (shell.isPlain()) {
       return e instanceof RefusedException refused && refused.error() == ErrorCode.NO_NODE
@@ -63,12 +63,13 @@ public final class Refusals {
     return Explain.failure(e);
   }
 
-  private static String denied(Shell shell, RefusedException e) {
+  /** Returns the message for NOAUTH, with what the server reveals about its cause. */
+  public static String denied(Shell shell, OpCode op, String path) {
     ConclaveClient client = shell.clientOrNull();
-    Denial denial = client == null ? new Denial("", null) : Denial.of(client, e.op(), e.path());
+    Denial denial = client == null ? new Denial("", null) : Denial.of(client, op, path);
     return shell.isPlain()
-        ? denial.message(e.path())
-        : "Insufficient permission : " + e.path() + denial.text("\"addauth digest user:password\"");
+        ? denial.message(path)
+        : "Insufficient permission : " + path + denial.text("\"addauth digest user:password\"");
   }
 
   private static String capital(String text) {

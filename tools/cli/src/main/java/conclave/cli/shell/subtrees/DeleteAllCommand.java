@@ -5,6 +5,7 @@ import conclave.cli.common.CommandFailure;
 import conclave.cli.common.ExitCode;
 import conclave.cli.common.Explain;
 import conclave.cli.common.PathText;
+import conclave.cli.shell.session.Refusals;
 import conclave.cli.shell.session.Shell;
 import conclave.cli.shell.session.ShellCommand;
 import conclave.cli.shell.terminal.Console;
@@ -12,7 +13,9 @@ import conclave.client.ConclaveException;
 import conclave.client.ConnectString;
 import conclave.client.RefusedException;
 import conclave.protocol.ErrorCode;
+import conclave.protocol.OpCode;
 import conclave.protocol.Paths;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -61,7 +64,7 @@ public final class DeleteAllCommand implements ShellCommand {
           } else if (!deletion.run(top)) {
             throw new CommandFailure(
                 ExitCode.REFUSED,
-                "Failed to delete some node(s) in the subtree! " + reporter.advice);
+                "Failed to delete some node(s) in the subtree! " + reporter.advice.get());
           } else if (shell.json()) {
             shell.printJson(new Deleted(top, deletion.znodes()));
           }
@@ -87,13 +90,11 @@ public final class DeleteAllCommand implements ShellCommand {
   }
 
   private static final class Reporter implements TreeDeletion.Obstacles {
-    private static final String LOG_IN =
-        "An ACL or a setting protect.* forbids it. Log in as its owner, or as the super user.";
-
     private final Shell shell;
 
     /** Any other obstacle also leaves parents that aren't empty, and replaces this advice. */
-    private String advice = "Another client may be creating znodes. Run the command again.";
+    private Supplier<String> advice =
+        () -> "Another client may be creating znodes. Run the command again.";
 
     Reporter(Shell shell) {
       this.shell = shell;
@@ -102,7 +103,7 @@ public final class DeleteAllCommand implements ShellCommand {
     @Override
     public void unreadable(String path) {
       Trees.skipped(shell, path);
-      advice = LOG_IN;
+      advice = () -> Refusals.denied(shell, OpCode.GET_CHILDREN, path);
     }
 
     @Override
@@ -112,9 +113,9 @@ public final class DeleteAllCommand implements ShellCommand {
       }
       if (refused.error() == ErrorCode.NO_AUTH) {
         shell.tell("Insufficient permission : " + refused.path());
-        advice = LOG_IN;
+        advice = () -> Refusals.denied(shell, refused.op(), refused.path());
       } else if (refused.error() != ErrorCode.NOT_EMPTY) {
-        advice = String.valueOf(Explain.failure(refused).getMessage());
+        advice = () -> String.valueOf(Explain.failure(refused).getMessage());
       }
     }
   }
