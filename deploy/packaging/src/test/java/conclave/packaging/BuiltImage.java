@@ -2,6 +2,7 @@ package conclave.packaging;
 
 import conclave.harness.Command;
 import conclave.harness.Jvm;
+import conclave.harness.LockFile;
 import conclave.recipes.internal.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,19 +40,21 @@ record BuiltImage(Path layout, Path root, Object config, long compressedBytes) {
     Path archive = Path.of(System.getProperty("conclave.unpacked"));
     Path work = folder(name);
     Path layout = work.resolve("layout");
-    // The release check runs each test in a JVM of its own.
     Path builtFrom = work.resolve("inputs");
     String inputs =
         Command.of(
                 "find", archive, "../image", Jvm.executable(), "-type", "f", "-printf", "%p %C@\\n")
             .run()
             .orFail();
-    if (!Files.exists(builtFrom) || !Files.readString(builtFrom).equals(inputs)) {
-      Command.of("rm", "-rf", work).run().orFail();
-      Files.createDirectory(work);
-      Command.of("../image/build.sh", flags, archive, layout).run().orFail();
-      Command.of("umoci", "unpack", "--image", layout, work.resolve("bundle")).run().orFail();
-      Files.writeString(builtFrom, inputs);
+    // The release check runs each test in a JVM of its own, and several at a time.
+    try (var _ = LockFile.lock(folder(name + ".lock"))) {
+      if (!Files.exists(builtFrom) || !Files.readString(builtFrom).equals(inputs)) {
+        Command.of("rm", "-rf", work).run().orFail();
+        Files.createDirectory(work);
+        Command.of("../image/build.sh", flags, archive, layout).run().orFail();
+        Command.of("umoci", "unpack", "--image", layout, work.resolve("bundle")).run().orFail();
+        Files.writeString(builtFrom, inputs);
+      }
     }
     try (Stream<Path> blobs = Files.list(layout.resolve("blobs/sha256"))) {
       return new BuiltImage(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import conclave.client.ConclaveClient;
 import conclave.harness.Command;
+import conclave.harness.LockFile;
 import conclave.protocol.CreateMode;
 import conclave.protocol.KeeperFlag;
 import java.io.IOException;
@@ -166,9 +167,10 @@ CREATE TABLE d.m (k String, v String) ENGINE = KeeperMap('/m') PRIMARY KEY k
 
   private Run run(Target target, String statements, Consumer<ConclaveClient> preparation)
       throws Exception {
-    if (!Files.exists(HOME.resolve("node_modules/chdb"))) {
-      Files.createDirectories(HOME);
-      execute("npm", "install", "--ignore-scripts", "--prefix", HOME.toString(), "chdb@3.4.0");
+    try (var _ = LockFile.lock(Files.createDirectories(HOME).resolve("lock"))) {
+      if (!Files.exists(HOME.resolve("node_modules/chdb"))) {
+        execute("npm", "install", "--ignore-scripts", "--prefix", HOME.toString(), "chdb@3.4.0");
+      }
     }
     Path own = Files.createTempDirectory(folder, "run");
     try (ServerProcess server = ServerProcess.start(target, ServerSpec.standard())) {

@@ -1,14 +1,9 @@
 package conclave.harness;
 
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import java.io.BufferedOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -108,10 +103,8 @@ public final class ClassArchive {
     Path archive = home.resolve("classes.jsa");
     List<String> jars = entries.stream().map(entry -> jarOf(entry, home).toString()).toList();
     String classPath = String.join(File.pathSeparator, jars);
-    // One of the tests' JVMs makes the archive, and the others wait for it.
-    try (FileChannel channel = FileChannel.open(home.resolve("lock"), CREATE, WRITE);
-        FileLock lock = channel.lock()) {
-      if (lock.isValid() && !Files.exists(archive)) {
+    try (var _ = LockFile.lock(home.resolve("lock"))) {
+      if (!Files.exists(archive)) {
         for (Path entry : entries) {
           if (Files.isDirectory(entry)) {
             pack(entry, jarOf(entry, home));
