@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * time includes that of the server.
  */
 @Tag("slow")
+@Tag("alone")
 class GrowthTest {
   private static final double MOST_GROWTH = 13;
 
