@@ -192,7 +192,7 @@ class ChartEnsembleTest {
     release.install("");
     release.run(CHANGE_PASSWORD);
 
-    release.upgrade("--set networkPolicy.enabled=false,membership.timeoutSeconds=30");
+    release.upgrade("--set membership.timeoutSeconds=30");
 
     assertThat(release.attemptUpgrade("--set replicaCount=1,membership.timeoutSeconds=5").expect(1))
         .contains("kubectl rollout restart")

@@ -110,7 +110,7 @@ final class ScenariosTest {
     assertThat(isComplete).as(progress.toString(StandardCharsets.UTF_8)).isTrue();
     try (EtcdServers servers = round(launcher, results).get(1).startForEtcdClients(Size.THREE)) {
       assertThat(servers.addresses()).hasOnlyElementsOfType(TlsAddress.class);
-      assertThat(servers.members().get(0).log()).contains("TLS between servers uses");
+      assertThat(servers.members().get(0).configFile()).content().contains("sslQuorum=true");
     }
   }
 

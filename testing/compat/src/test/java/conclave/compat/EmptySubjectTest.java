@@ -131,7 +131,7 @@ class EmptySubjectTest {
 
     restart(allow);
     assertThat(readers("/ann/old")).containsExactly("ann", "bob");
-    assertThat(status(1)).contains("allowEmptyName");
+    assertThat(status(1)).contains("all certificates with an empty name share an identity");
 
     restart(allow, byUri);
     assertThat(readers("/ann/old")).containsExactly("ann", "bob");
