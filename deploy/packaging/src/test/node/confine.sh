@@ -32,6 +32,8 @@ clean_up() {
   kill -KILL "$machine" 2>/dev/null || true
   for group in $(own_cgroups); do
     while [ -d "$group/${home##*/}" ] && ((SECONDS < end)); do
+      # runc freezes a container while it changes its limits, and a frozen process outlasts SIGKILL.
+      find "$group/${home##*/}" -name freezer.state -exec tee {} + <<<THAWED &>/dev/null || true
       find "$group/${home##*/}" -depth -type d -delete 2>/dev/null || sleep 0.1
     done
   done
